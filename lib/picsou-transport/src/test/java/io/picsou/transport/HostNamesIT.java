@@ -125,7 +125,7 @@ class HostNamesIT {
           .atMost(POLL)
           .untilAsserted(
               () -> {
-                assertThat(moved.status()).contains("receiver 0 at prod_b0").contains("connected");
+                assertThat(moved.status()).containsPattern("receiver 0 at prod_b0\\S*: connected");
                 assertThat(other.status()).contains("receiver 2 at no_such_host:");
               });
     }

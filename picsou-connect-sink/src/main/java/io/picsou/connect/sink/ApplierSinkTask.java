@@ -129,6 +129,16 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     return false;
   }
 
+  /** Called after each batch that the task has processed without a failure. */
+  void afterBatch() throws InterruptedException {}
+
+  /** Makes the target record all entries that it has accepted, including those without changes. */
+  final void flushTarget() throws InterruptedException {
+    if (state == State.APPLYING) {
+      opened.orElseThrow().applier().flush();
+    }
+  }
+
   @Override
   public final void start(Map<String, String> props) {
     config = settings.parse(props);
@@ -152,6 +162,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
       enqueue(records);
       taskMetrics.recordsRead(records, log.next() - 1, log.last());
       advance(search.isAtEnd(isPaused() || !records.isEmpty(), nanoTime.getAsLong()));
+      afterBatch();
       opened.ifPresentOrElse(
           target -> taskMetrics.succeeded(target.applier().applied()), taskMetrics::idle);
       throttle.reset();
@@ -327,6 +338,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   public final Map<TopicPartition, OffsetAndMetadata> preCommit(
       Map<TopicPartition, OffsetAndMetadata> currentOffsets) {
     dropped.onPreCommit(currentOffsets);
+    currentOffsets.values().forEach(each -> end.onPosition(each.offset()));
     if (state == State.AWAITING_RECORD) {
       currentOffsets.values().forEach(each -> idlePosition = each.offset());
       KnownPosition.of(currentOffsets).ifPresent(this::adopt);

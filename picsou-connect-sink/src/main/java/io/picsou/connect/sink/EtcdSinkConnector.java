@@ -5,6 +5,8 @@ import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.SettingsGroup;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.drain.DrainResponder;
+import io.picsou.transport.internal.settings.Setting;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**
@@ -15,13 +17,20 @@ public final class EtcdSinkConnector extends AbstractSinkConnector {
       ConnectorSettings.of(
           RecordSettings.sink(),
           RsmSettings.sink(),
-          new SettingsGroup(
-              "etcd",
-              EtcdConfig.defineApplier(EtcdConfig.defineConnection(new ConfigDef())),
-              EtcdConfig::new));
+          new SettingsGroup("etcd", etcdSettings(), EtcdConfig::new));
 
   /** Called by the worker. */
   public EtcdSinkConnector() {
     super(SETTINGS, EtcdSinkTask.class, EtcdSinkTasks.class);
+  }
+
+  private static ConfigDef etcdSettings() {
+    ConfigDef def = EtcdConfig.defineApplier(EtcdConfig.defineConnection(new ConfigDef()));
+    Setting.inPlace(def, DrainResponder.SETTING, ConfigDef.Type.BOOLEAN, true)
+        .importance(ConfigDef.Importance.LOW)
+        .documentedAs(
+            "Whether the sink of a pair reports where its partitions end when picsou connect asks."
+                + " For that, it reads one key per second and partition. If false, a failover cannot verify its drain.");
+    return def;
   }
 }

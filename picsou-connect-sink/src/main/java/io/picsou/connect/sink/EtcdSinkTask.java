@@ -1,12 +1,15 @@
 package io.picsou.connect.sink;
 
 import io.picsou.connect.config.RecordSettings;
+import io.picsou.connect.sink.internal.metrics.ConsumerLag;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.etcd.internal.apply.StandbyApplier;
+import io.picsou.rsm.etcd.internal.drain.DrainResponder;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import io.picsou.rsm.etcd.internal.readiness.StandbyHealth;
+import io.picsou.rsm.etcd.internal.records.DrainReport;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import java.util.ArrayList;
@@ -24,6 +27,15 @@ public final class EtcdSinkTask extends ApplierSinkTask {
   private record Age(double copyAgeSeconds) {}
 
   private final int rank;
+
+  /** Null unless the sink belongs to a pair, and reports on drains. */
+  private volatile DrainResponder drain;
+
+  /** The request for which the current proof of the partition's end was begun. */
+  private String drainRequest = "";
+
+  private boolean isDrained;
+  private Map<String, String> clientSettings;
 
   /** Null until the name of the log is known. It outlives the applier, which may be reopened. */
   private volatile CopyAge age;
@@ -44,8 +56,8 @@ public final class EtcdSinkTask extends ApplierSinkTask {
   /**
    * Creates one of several tasks that apply the same log.
    *
-   * @param rank the standby order: a task with a higher rank waits longer before it takes over from
-   *     a failed one
+   * @param rank the partition, which is also the standby order: a task with a higher rank waits
+   *     longer before it takes over from a failed one
    */
   EtcdSinkTask(int rank) {
     super(EtcdSinkConnector.SETTINGS);
@@ -59,6 +71,38 @@ public final class EtcdSinkTask extends ApplierSinkTask {
     }
     if (age == null && !rsm.isEmpty()) {
       age = new CopyAge(etcd, new SinkKeys(etcd.appliedPrefix(), rsm).checkpoint());
+      if (config.getBoolean(DrainResponder.SETTING) && LinkId.ofTag(tag(config)).isKnown()) {
+        drain = new DrainResponder(etcd, rsm, tag(config), rank);
+        clientSettings = config.originalsStrings();
+      }
+    }
+  }
+
+  private static String tag(AbstractConfig config) {
+    String tag = config.getString(RecordSettings.LINK_ID);
+    return tag.isBlank() ? RecordSettings.text(config, TOPICS_CONFIG) : tag;
+  }
+
+  /** While a command asks for a drain, looks for the end of the partition and reports it. */
+  @Override
+  void afterBatch() throws InterruptedException {
+    String request = drain == null ? "" : drain.request();
+    if (!request.equals(drainRequest)) {
+      drainRequest = request;
+      isDrained = false;
+      end.begin();
+    }
+    if (request.isEmpty() || isDrained || log.partition() == null) {
+      return;
+    }
+    flushTarget();
+    ConsumerLag consumer = new ConsumerLag(clientSettings, log.partition());
+    DrainReport.State found = end.state(consumer.lag(), consumer.lead());
+    isDrained = found == DrainReport.State.END;
+    if (found == DrainReport.State.READING) {
+      end.nextSeek().ifPresent(offset -> context.offset(log.partition(), offset));
+    } else {
+      drain.report(request, new DrainReport(found, isDrained ? Math.max(0, log.last()) : 0));
     }
   }
 
@@ -75,8 +119,7 @@ public final class EtcdSinkTask extends ApplierSinkTask {
   @Override
   EntryApplier open(AbstractConfig config, String rsm) {
     prepare(config, rsm);
-    String tag = config.getString(RecordSettings.LINK_ID);
-    LinkId link = LinkId.ofTag(tag.isBlank() ? RecordSettings.text(config, TOPICS_CONFIG) : tag);
+    LinkId link = LinkId.ofTag(tag(config));
     EtcdApplier applier = EtcdApplier.prepare(etcd, rsm, link, TARGET_TIMEOUT);
     health =
         () ->
@@ -97,6 +140,9 @@ public final class EtcdSinkTask extends ApplierSinkTask {
     super.stop();
     if (age != null) {
       age.close();
+    }
+    if (drain != null) {
+      drain.close();
     }
   }
 }

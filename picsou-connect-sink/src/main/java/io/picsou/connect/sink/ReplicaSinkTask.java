@@ -4,6 +4,7 @@ import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.sink.internal.metrics.SinkTaskMetrics;
 import io.picsou.connect.sink.internal.topic.DroppedRecordDetector;
+import io.picsou.connect.sink.internal.topic.PartitionEnd;
 import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.sink.internal.topic.RecordFilter;
 import io.picsou.connect.sink.internal.topic.TopicLog;
@@ -24,6 +25,8 @@ abstract class ReplicaSinkTask extends SinkTask {
   RecordDecoder decoder;
   DroppedRecordDetector dropped;
   TopicLog log;
+  PartitionEnd end = new PartitionEnd();
+
   private RecordFilter filter;
   private boolean paused;
 
@@ -80,6 +83,7 @@ abstract class ReplicaSinkTask extends SinkTask {
   @Override
   public final void put(Collection<SinkRecord> batch) {
     dropped.onPut(batch);
+    batch.forEach(record -> end.onRecord(record.originalKafkaOffset()));
     try {
       process(filter.apply(batch));
     } catch (UncertainGapException e) {
@@ -91,6 +95,7 @@ abstract class ReplicaSinkTask extends SinkTask {
 
   /** Seeks to an offset, but not into the records of an earlier link. */
   final void seek(long offset) {
+    end.onSeek();
     context.offset(log.partition(), filter.onSeek(offset));
   }
 
@@ -113,6 +118,7 @@ abstract class ReplicaSinkTask extends SinkTask {
     taskMetrics.close();
     closeDestination();
     dropped.reset();
+    end = new PartitionEnd();
     reset();
   }
 

@@ -6,9 +6,11 @@ import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.process.ProgressOutput;
 import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.cli.rest.RestLogin;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -46,9 +48,17 @@ final class CheckCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    PrintWriter out = spec.commandLine().getOut();
     Pair pair = file.read();
-    PairWorkers workers = new PairWorkers(pair, login, out::println);
+    try (ProgressOutput progress = ProgressOutput.start(spec.commandLine().getErr());
+        PairSession session =
+            new PairSession(pair, login.security(), progress, Duration.ZERO, null)) {
+      session.contactAll();
+      return check(pair, session.workers());
+    }
+  }
+
+  private int check(Pair pair, PairWorkers workers) throws InterruptedException {
+    PrintWriter out = spec.commandLine().getOut();
     Preflight preflight = workers.preflight();
     List<Placement.Risk> risks = new ArrayList<>();
     for (Side source : from == null ? pair.sides() : List.of(pair.side(from))) {

@@ -2,8 +2,8 @@ package io.picsou.cli.connect;
 
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.process.ProgressOutput;
 import io.picsou.cli.rest.RestLogin;
-import java.io.PrintWriter;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -24,23 +24,23 @@ final class ConnectOptions {
   @Spec(Spec.Target.MIXEE)
   private CommandSpec spec;
 
-  void say(String line) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(line);
-    out.flush();
+  /** Prints the first line of a command, and returns its output. */
+  ProgressOutput begin() {
+    ProgressOutput out = ProgressOutput.start(spec.commandLine().getOut());
+    out.say("Contacting both sides.");
+    return out;
   }
 
   /**
-   * Connects to both sides of a pair.
+   * Contacts the workers and the etcd members of both sides at once.
    *
    * @param lost the side that is expected not to answer; null if both are needed
    */
-  PairSession open(Pair pair, Side lost, boolean dryRun) {
-    PairWorkers workers = new PairWorkers(pair, login, this::say);
-    workers.retryFor(Duration.ofSeconds(timeoutSeconds), lost);
+  PairSession open(Pair pair, ProgressOutput out, Side lost, boolean dryRun) {
     PairSession session =
-        new PairSession(pair, workers, this::say, Duration.ofSeconds(timeoutSeconds), lost);
+        new PairSession(pair, login.security(), out, Duration.ofSeconds(timeoutSeconds), lost);
     session.allowChanges(!dryRun);
+    session.contactAll();
     return session;
   }
 }

@@ -4,6 +4,13 @@ import io.etcd.jetcd.api.RequestOp;
 import io.picsou.cli.connect.check.MemberCheck;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.connect.planner.Action.Call;
+import io.picsou.cli.connect.planner.Action.Operation;
+import io.picsou.cli.connect.planner.Action.Result;
+import io.picsou.cli.connect.planner.Action.Verdict;
+import io.picsou.cli.connect.planner.ConnectorPlanner;
+import io.picsou.cli.connect.planner.Goal;
+import io.picsou.cli.process.Time;
 import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
@@ -13,6 +20,7 @@ import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Connectors;
 import io.picsou.rsm.etcd.internal.planner.Connectors.Presence;
+import io.picsou.rsm.etcd.internal.planner.Planner;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.records.LinkId;
@@ -20,32 +28,16 @@ import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /** Runs the connector steps of a plan at the workers of both sides. Not thread-safe. */
 final class ConnectorReplication implements Replication {
-  /** After a restart, the workers may report the previous failure for this long. */
-  private static final Duration STALE_STATUS = Duration.ofSeconds(3);
-
-  /** If a restarted task is going to fail again, it does so within this time. */
-  private static final Duration PROBATION = Duration.ofSeconds(6);
-
-  /** How long the link may make no progress before a promotion gives up the source's topic. */
-  private static final Duration PROMOTION_LINK_TIMEOUT = Duration.ofSeconds(20);
-
-  /** A handover waits less long, because it loses nothing: it replays the entries or fails. */
-  private static final Duration HANDOVER_LINK_TIMEOUT = Duration.ofSeconds(10);
-
-  private static final long POLL_MILLIS = 300;
-
   private final PairSession session;
   private final PairWorkers workers;
   private final ConnectMirror wanted;
@@ -59,9 +51,21 @@ final class ConnectorReplication implements Replication {
 
   private boolean isSwitch;
   private boolean resumed;
-  private long restartedNanos;
-  private boolean restarted;
+
+  /** When this command last restarted tasks, or null. */
+  private Duration restartedAt;
+
+  /** This is null until a drain begins. */
   private ConnectorDrain drain;
+
+  /** Whether the operator has been told how complete the drain is. */
+  private boolean hasReportedDrain;
+
+  /**
+   * The offsets of the lost side's source at the last observation. They are null once its workers
+   * have failed to report them.
+   */
+  private List<Map<String, Object>> lostOffsets = List.of();
 
   /** The role record of the target at the last observation, or null. */
   private RoleRecord targetRecord;
@@ -119,33 +123,40 @@ final class ConnectorReplication implements Replication {
           new ConnectMirror(wanted.pair(), wanted.from(), wanted.to(), id, 0, baseRevision, false);
       targetRecord = target.record();
     }
-    return new Connectors(
-        oneLink ? atSource : Presence.ONE,
-        atTarget,
-        id,
-        atSource == Presence.BOTH ? Math.max(1, baseRevision) : 0,
-        receiving != null
-            && receiving
-                .setting(ConnectorRole.ETCD_SINK, EtcdConfig.FOREIGN_KEYS)
-                .equals("replace"),
-        reader == Step.Side.SOURCE && session.isLost(direction.from())
-            ? backlog(sending, receiving, target)
-            : Connectors.Backlog.UNKNOWN,
-        problem(direction, atSource, sending, atTarget, receiving));
+    Connectors observed =
+        new Connectors(
+            oneLink ? atSource : Presence.ONE,
+            atTarget,
+            id,
+            atSource == Presence.BOTH ? Math.max(1, baseRevision) : 0,
+            receiving != null
+                && receiving
+                    .setting(ConnectorRole.ETCD_SINK, EtcdConfig.FOREIGN_KEYS)
+                    .equals("replace"),
+            Connectors.Backlog.UNKNOWN,
+            problem(direction, atSource, sending, atTarget, receiving));
+    if (reader != Step.Side.SOURCE || !session.isLost(direction.from())) {
+      return observed;
+    }
+    readLostOffsets(sending);
+    // A request for offsets can wait for a rebalance or a silent broker, and a drain needs none.
+    Connectors drainable =
+        observed.withBacklog(
+            backlog(sending, drain == null ? 0 : drain.reconciler().received(), target));
+    return !has(receiving, ConnectorRole.PICSOU_SOURCE) || Planner.drains(source, target, drainable)
+        ? drainable
+        : observed.withBacklog(backlog(sending, lastReceived(target), target));
   }
 
-  /** The connectors of a side are null if its workers do not answer. */
-  private Connectors.Backlog backlog(
-      PairConnectors sending, PairConnectors receiving, ClusterState target)
-      throws InterruptedException {
-    long received = has(receiving, ConnectorRole.PICSOU_SOURCE) ? lastReceived(target) : 0;
+  /** The connectors are null if their workers do not answer. */
+  private Connectors.Backlog backlog(PairConnectors sending, long received, ClusterState target) {
     long base = Math.max(target.upstream().baseRevision(), new LinkId(link.id()).baseRevision());
     long revision = SourceFact.revisionOf(received, -base);
     String onRestore = "";
     boolean wentBack = false;
     if (has(sending, ConnectorRole.ETCD_SOURCE)) {
       long checkpoint = target.checkpoint() == null ? 0 : target.checkpoint().position();
-      for (Map<String, Object> offset : offsetsOfLostSource()) {
+      for (Map<String, Object> offset : knownLostOffsets()) {
         revision = Math.max(revision, SourceOffsets.revision(offset, link.baseRevision()));
         wentBack |= SourceOffsets.wentBack(offset, checkpoint, link.baseRevision());
       }
@@ -174,14 +185,24 @@ final class ConnectorReplication implements Replication {
     return connectors != null && connectors.found().containsKey(role);
   }
 
-  /** Returns no offsets if the lost side's workers do not report them. */
-  private Collection<Map<String, Object>> offsetsOfLostSource() throws InterruptedException {
+  /**
+   * Workers that fail to report the offsets are not asked again, because that delays the promotion.
+   */
+  private void readLostOffsets(PairConnectors sending) throws InterruptedException {
     try {
-      return PairSession.askLostSide(
-          link.from(), () -> workers.offsets(link, ConnectorRole.ETCD_SOURCE));
+      if (lostOffsets != null && has(sending, ConnectorRole.ETCD_SOURCE)) {
+        lostOffsets = workers.offsets(link, ConnectorRole.ETCD_SOURCE);
+      }
     } catch (RsmException e) {
-      return List.of();
+      workers.say(
+          "warning: The drain of the topic at %s is unverified: %s"
+              .formatted(link.from().name(), e.getMessage()));
+      lostOffsets = null;
     }
+  }
+
+  private List<Map<String, Object>> knownLostOffsets() {
+    return lostOffsets == null ? List.of() : lostOffsets;
   }
 
   private Presence presence(PairConnectors connectors, Set<String> ownLinks) {
@@ -239,6 +260,13 @@ final class ConnectorReplication implements Replication {
     if (!link.id().isEmpty() || !(request instanceof Request.Replicate)) {
       refuseOtherKeys(request instanceof Request.PromoteLost);
     }
+    if (request instanceof Request.PromoteLost
+        && steps.stream().anyMatch(Step.Fence.class::isInstance)
+        && !steps.contains(new Step.Drain())
+        && !hasReportedDrain) {
+      warnOfUnverifiedDrain(
+          "the sink is missing or unreachable, or its topic may not continue the copy");
+    }
     if (!steps.contains(new Step.ResumeConnectors())) {
       return;
     }
@@ -288,8 +316,8 @@ final class ConnectorReplication implements Replication {
   }
 
   @Override
-  public boolean needsExclusiveAccess() {
-    return update != null && update.needsHandover();
+  public void onLocked(Lock lock) {
+    workers.guardWith(lock);
   }
 
   @Override
@@ -311,8 +339,26 @@ final class ConnectorReplication implements Replication {
   @Override
   public void removeConnectors() throws InterruptedException {
     session.logNames().reserve();
+    // After a promotion, the fence has disabled the old link, and the next start removes what is
+    // left.
+    boolean isOptional = session.isLost(wanted.from());
+    if (isOptional) {
+      session.limitRequestsTo(PairSession.OPTIONAL_TIMEOUT.multipliedBy(2));
+    }
     for (PairConnectors each : registered) {
-      each.remove(workers);
+      try {
+        each.remove(session.reconciler(each.direction()));
+      } catch (RsmException e) {
+        if (!isOptional) {
+          throw e;
+        }
+        session.say(
+            "The old connectors at %s remain until %s becomes the standby: %s"
+                .formatted(each.side().name(), wanted.from().name(), e.getMessage()));
+        if (session.isLost(each.side())) {
+          session.recordOutage(each.side(), e);
+        }
+      }
     }
     registered.clear();
   }
@@ -328,13 +374,13 @@ final class ConnectorReplication implements Replication {
     return new Link(link.id(), link.baseRevision());
   }
 
-  private LogSource source() {
+  private LogSource source() throws InterruptedException {
     return new LogSource(
         session.site(wanted, wanted.from()).etcd(), session.site(wanted, wanted.to()).sinkKeys());
   }
 
   @Override
-  public List<RequestOp> resetCheckpointOperations(long savedRevision) {
+  public List<RequestOp> resetCheckpointOperations(long savedRevision) throws InterruptedException {
     return session.site(wanted, wanted.to()).resetSinkOperations(link.id(), savedRevision);
   }
 
@@ -343,77 +389,76 @@ final class ConnectorReplication implements Replication {
     applied = position;
     if (update == null) {
       for (ConnectorRole role : ConnectorRole.values()) {
-        workers.resume(link, role);
+        workers.change(link, new Call(Operation.RESUME, role));
       }
     } else {
       Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
       if (!update.wasPlannedFor(found)) {
         return false;
       }
+      Reconciler reconciler = session.reconciler(link);
+      // A link that only has to deliver its last entries needs no more than a majority of its
+      // tasks.
+      Goal.Move move = isSwitch ? Goal.Move.IF_HALF_ARE_LOST : Goal.Move.IF_ANY_IS_LOST;
       if (update.needsHandover()) {
-        ConnectorDrain oldTopics = newDrain(HANDOVER_LINK_TIMEOUT);
-        handedOverAfter = new Handover(workers, update, oldTopics, position, source()).run(found);
+        handedOverAfter =
+            new Handover(
+                    workers,
+                    update,
+                    reconciler,
+                    standby(position, found),
+                    source(),
+                    session.timeout())
+                .run(found);
+        session.drainRequests().withdraw();
       }
-      if (update.needsHandover() || update.applyInPlace(found, isSwitch)) {
-        restarted = true;
-        restartedNanos = System.nanoTime();
+      if (update.needsHandover() || reconciler.require(update.running(move))) {
+        restartedAt = Time.SYSTEM.now();
       }
     }
     resumed = true;
     return true;
   }
 
-  private ConnectorDrain newDrain(Duration linkTimeout) {
-    return new ConnectorDrain(workers, link, linkTimeout, session.timeout());
+  private Standby standby(Position position, Map<ConnectorRole, RegisteredConnector> found)
+      throws InterruptedException {
+    return Standby.of(position, session.drainRequests().of(link, found));
   }
 
   @Override
   public boolean checkRunning() throws InterruptedException {
-    if (resumed && !restartedWithin(STALE_STATUS)) {
-      refuseFailures(workers.find(link));
+    if (resumed) {
+      refuseFailures();
     }
     return resumed;
   }
 
   @Override
   public void requireRunning() throws InterruptedException {
-    workers.awaitAllReplicas(link, handedOverAfter);
-    long deadline = System.nanoTime() + session.timeout().plus(PROBATION).toNanos();
-    while (true) {
-      Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
-      if (!restartedWithin(STALE_STATUS)) {
-        refuseFailures(found);
-      }
-      boolean running =
-          found.size() == ConnectorRole.values().length
-              && found.values().stream().allMatch(RegisteredConnector::runsAllTasks);
-      if (running && !restartedWithin(PROBATION)) {
-        break;
-      }
-      if (System.nanoTime() - deadline > 0) {
-        throw RsmException.fatal(
-            "Not all tasks of the link are running after %d s. See picsou status."
-                .formatted(session.timeout().toSeconds()));
-      }
-      Thread.sleep(POLL_MILLIS);
-    }
+    Reconciler reconciler = session.reconciler(link);
+    Result result =
+        reconciler.run(new Goal.Healthy(handedOverAfter, restartedAt, session.timeout()), null);
     // A new copy has crossed the link. Otherwise the keys may be equal because the source is idle.
     // The probe comes this late so that no task with former settings can deliver it.
-    if (update != null && !newDrain(session.timeout()).awaitRevision(source().probe(), applied)) {
-      refuseFailures(workers.find(link));
-      throw RsmException.fatal(
-          ("The link has delivered no entry for %d s. See picsou status. If a worker has"
-                  + " just returned from a crash, picsou connect stop and start give it tasks.")
-              .formatted(session.timeout().toSeconds()));
+    if (result.verdict() == Verdict.REACHED && update != null) {
+      long sequence =
+          SourceOffsets.sequenceOf(
+              source().probe(),
+              workers.offsets(link, ConnectorRole.ETCD_SOURCE),
+              link.baseRevision());
+      result =
+          reconciler.run(
+              new Goal.Delivered(sequence, session.timeout()), standby(applied, observedLink()));
+    }
+    if (result.verdict() == Verdict.FAILED) {
+      refuseFailures();
+      throw RsmException.fatal(result.reason());
     }
   }
 
-  private boolean restartedWithin(Duration time) {
-    return restarted && System.nanoTime() - restartedNanos < time.toNanos();
-  }
-
-  private void refuseFailures(Map<ConnectorRole, RegisteredConnector> found) {
-    List<String> failures = PairWorkers.failures(found);
+  private void refuseFailures() throws InterruptedException {
+    List<String> failures =
+        ConnectorPlanner.failures(workers.find(link).values(), restartedAt, Time.SYSTEM.now());
     if (!failures.isEmpty()) {
       throw RsmException.fatal(
           "%s%nFix that, then repeat this command. If %s has the data to keep, you can also %s"
@@ -426,25 +471,55 @@ final class ConnectorReplication implements Replication {
 
   @Override
   public boolean beginDrain() throws InterruptedException {
-    drain = newDrain(PROMOTION_LINK_TIMEOUT);
-    drain.begin(observedLink());
-    return true;
+    // A handover may have ended between the observation and the lock.
+    Map<ConnectorRole, RegisteredConnector> found = workers.find(link, link.to()::equals);
+    if (found.size() < link.rolesAt(link.to()).size()) {
+      throw RsmException.fatal("Another command has removed the connectors. Repeat this command.");
+    }
+    PairConnectors sending = session.find(link, link.from());
+    if (sending != null && sending.link().equals(link.id())) {
+      found.putAll(sending.found());
+    }
+    drain = new ConnectorDrain(workers, session.reconciler(link), link, found, session.timeout());
+    boolean mayReceive = drain.begin() || !session.drainRequests().isQuietSinceEarlyRequest();
+    if (mayReceive) {
+      // The reports would not cover what arrives from now on.
+      session.drainRequests().withdraw();
+    }
+    return mayReceive;
   }
 
   @Override
   public void finishDrain(Position position) throws InterruptedException {
-    Optional<String> problem;
-    try {
-      problem = drain.finish(position);
-    } finally {
-      // The promotion may still be refused or declined.
-      drain.resumeReceivers();
-    }
-    if (problem.isPresent() && !allowIncomplete) {
+    long lastAtSource =
+        lostOffsets == null
+            ? 0
+            : lostOffsets.stream()
+                .map(SourceOffsets::sequence)
+                .reduce(drain.findEndOfSourceTopic(), Math::max);
+    Result result = drain.finish(standby(position, drain.found()), lastAtSource);
+    session.drainRequests().withdraw();
+    if (result.verdict() == Verdict.REACHED) {
+      session.say(
+          "%s has applied everything that it has received, up to entry %d."
+              .formatted(link.to().name(), drain.reconciler().received()));
+    } else if (result.verdict() == Verdict.UNVERIFIED) {
+      warnOfUnverifiedDrain(result.reason());
+    } else if (allowIncomplete) {
+      session.say(result.reason());
+      warnOfUnverifiedDrain("--allow-incomplete has accepted its failure");
+    } else {
       throw RsmException.fatal(
           "%s%nFix that, or add --allow-incomplete to promote %s without these entries."
-              .formatted(problem.get(), link.to().name()));
+              .formatted(result.reason(), link.to().name()));
     }
-    problem.ifPresent(session::say);
+    hasReportedDrain = true;
+  }
+
+  private void warnOfUnverifiedDrain(String reason) {
+    session.say(
+        "warning: The drain is unverified: %s. The topic at %s may have entries that were not applied."
+            .formatted(reason, link.to().name()));
+    hasReportedDrain = true;
   }
 }

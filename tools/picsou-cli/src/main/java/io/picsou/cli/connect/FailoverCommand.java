@@ -5,6 +5,8 @@ import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.failover.RescueOptions;
 import io.picsou.cli.failover.SkipOption;
+import io.picsou.cli.process.ProgressOutput;
+import io.picsou.cli.process.Time;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.failover.Liveness;
@@ -35,7 +37,7 @@ import picocli.CommandLine.Parameters;
           + " may write there, and reverses replication."
     })
 final class FailoverCommand implements Callable<Integer> {
-  private static final long RETRY_MILLIS = 3_000;
+  private static final Duration RETRY_BACKOFF = Duration.ofSeconds(3);
 
   @Mixin private PairFile file;
 
@@ -62,33 +64,43 @@ final class FailoverCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    try (ProgressOutput out = options.begin()) {
+      failOver(out);
+    }
+    return ExitCode.OK;
+  }
+
+  private void failOver(ProgressOutput out) throws InterruptedException {
     Pair pair = file.read();
     Side primary = pair.side(to);
     Side old = pair.other(primary);
     ConnectMirror forward = ConnectMirror.withNewId(pair, old, primary, false);
     ConnectMirror reverse = ConnectMirror.withNewId(pair, primary, old, false);
     checkUsage(forward, reverse);
-    try (PairSession session = options.open(pair, lost ? old : null, rescue.dryRun())) {
+    try (PairSession session = options.open(pair, out, lost ? old : null, rescue.dryRun())) {
       session.use(skip.promotion());
       Request promotion = lost ? new Request.PromoteLost(allowIncomplete) : new Request.Switch();
-      Executor executor =
-          session.executor(
-              session.logNames().current(forward, lost), rescue.directory(), allowIncomplete);
+      ConnectMirror link = session.logNames().current(forward, lost);
+      if (lost && !rescue.dryRun()) {
+        session.drainRequests().sendEarly(link);
+      }
+      Executor executor = session.executor(link, rescue.directory(), allowIncomplete);
       Promotions promotions = new Promotions(List.of(executor), session);
       boolean repeated = false;
       if (!rescue.dryRun()) {
         repeated = promotions.run(promotion).isEmpty();
       } else if (promotions.dryRun(promotion)) {
         session.say("Would then make %s a standby of %s.".formatted(old.name(), to));
-        return ExitCode.OK;
+        return;
       }
+      session.drainRequests().withdraw();
+      session.limitRequestsTo(null);
       if (lost && repeated && Liveness.acceptsConnections(old.etcd().addresses())) {
-        reverseWhenReady(reverse, session.timeout());
+        reverseWhenReady(reverse, out, session.timeout());
       } else {
         reverseUnlessLost(session, reverse);
       }
     }
-    return ExitCode.OK;
   }
 
   private void checkUsage(ConnectMirror forward, ConnectMirror reverse) {
@@ -118,22 +130,22 @@ final class FailoverCommand implements Callable<Integer> {
   }
 
   /** The lost side is coming back, so the only goal that is left is to make it the standby. */
-  private void reverseWhenReady(ConnectMirror reverse, Duration timeout)
+  private void reverseWhenReady(ConnectMirror reverse, ProgressOutput out, Duration timeout)
       throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    Duration deadline = Time.SYSTEM.now().plus(timeout);
     while (true) {
-      try (PairSession session = options.open(reverse.pair(), null, rescue.dryRun())) {
+      try (PairSession session = options.open(reverse.pair(), out, null, rescue.dryRun())) {
         reverse(session, reverse);
         return;
       } catch (RsmException e) {
         if (!e.retriable() && !isUnreachable(e)) {
           throw e;
         }
-        if (System.nanoTime() - deadline > 0) {
+        if (Time.SYSTEM.now().compareTo(deadline) > 0) {
           throw RsmException.fatal(noCopyYet(reverse, e));
         }
-        options.say("Waiting for %s: %s".formatted(reverse.to().name(), e.getMessage()));
-        Thread.sleep(RETRY_MILLIS);
+        out.say("Waiting for %s: %s".formatted(reverse.to().name(), e.getMessage()));
+        Time.SYSTEM.sleep(RETRY_BACKOFF);
       }
     }
   }

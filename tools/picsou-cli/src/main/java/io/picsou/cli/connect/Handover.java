@@ -3,11 +3,17 @@ package io.picsou.cli.connect;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.SettingKind;
+import io.picsou.cli.connect.planner.Action.Call;
+import io.picsou.cli.connect.planner.Action.Operation;
+import io.picsou.cli.connect.planner.Action.Result;
+import io.picsou.cli.connect.planner.Action.Verdict;
+import io.picsou.cli.connect.planner.Goal;
 import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.internal.failover.Replication.Position;
 import io.picsou.rsm.etcd.internal.failover.Replication.Primary;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -22,15 +28,15 @@ import java.util.Set;
  * and all four are stopped. They stay so until a handover completes, which always uses a generation
  * that no connector has had.
  *
- * @param drain drains the topics of the registered generation
- * @param applied reads the standby's checkpoint
+ * @param timeout the longest time to wait without progress
  */
 record Handover(
     PairWorkers workers,
     LinkUpdate update,
-    ConnectorDrain drain,
-    Position applied,
-    Primary primary) {
+    Reconciler reconciler,
+    Standby standby,
+    Primary primary,
+    Duration timeout) {
 
   /** The settings by which a sink finds the records of its generation. */
   private static final Set<String> TOPIC_SETTINGS =
@@ -75,24 +81,16 @@ record Handover(
     change(ConnectorRole.ETCD_SOURCE);
     primary.requestSnapshot();
     change(ConnectorRole.PICSOU_SINK);
-    resume(link);
+    reconciler.require(update.running(Goal.Move.ALWAYS));
     return start.checkpoint();
   }
 
   private Start stopAtCheckpoint(ConnectMirror link, Map<ConnectorRole, RegisteredConnector> found)
       throws InterruptedException {
-    workers.stop(link, ConnectorRole.ETCD_SOURCE);
-    boolean hasFailed = !found.get(ConnectorRole.ETCD_SINK).failures().isEmpty();
-    drain.begin(
-        found, update.settings(ConnectorRole.ETCD_SINK), key -> suitsOldTopic(key, hasFailed));
-    Optional<String> unapplied = drain.finish(applied);
-    if (unapplied.isPresent()) {
-      throw failure(link, unapplied.get());
-    }
-    for (ConnectorRole role : ConnectorRole.STOP_ORDER) {
-      workers.stop(link, role);
-    }
-    long checkpoint = applied.read();
+    reconciler.require(new Goal.Stopped(List.of(ConnectorRole.ETCD_SOURCE)));
+    long lastAtSource = isUnfinished(link, found) ? 0 : drain(link, found);
+    reconciler.require(new Goal.Stopped(ConnectorRole.STOP_ORDER));
+    long checkpoint = standby.checkpoint();
     Optional<Map<String, Object>> offset =
         SourceOffsets.ofEtcdSource(checkpoint, workers.offsets(link, ConnectorRole.ETCD_SOURCE));
     if (offset.isEmpty()) {
@@ -102,7 +100,7 @@ record Handover(
               .formatted(checkpoint));
     }
     long revision = SourceOffsets.revision(offset.get(), link.baseRevision());
-    if (drain.leavesEntriesAfter(checkpoint) && !primary.canReplayAfter(revision)) {
+    if (lastAtSource > checkpoint && !primary.canReplayAfter(revision)) {
       throw failure(
           link,
           ("The link must deliver its entries first, because %s has compacted the revisions after"
@@ -110,6 +108,30 @@ record Handover(
               .formatted(link.from().name(), revision, link.to().name()));
     }
     return new Start(checkpoint, offset.get());
+  }
+
+  /** Drains the registered topics, and returns the last entry in the primary's. */
+  private long drain(ConnectMirror link, Map<ConnectorRole, RegisteredConnector> found)
+      throws InterruptedException {
+    RegisteredConnector sink = found.get(ConnectorRole.ETCD_SINK);
+    Map<String, String> sinkSettings =
+        sink.settingsWith(
+            update.settings(ConnectorRole.ETCD_SINK),
+            key -> suitsOldTopic(key, !sink.failures().isEmpty()));
+    Map<ConnectorRole, Map<String, String>> carriers = LinkUpdate.settingsOf(found);
+    carriers.remove(ConnectorRole.ETCD_SOURCE);
+    carriers.put(ConnectorRole.ETCD_SINK, sinkSettings);
+    reconciler.require(new Goal.Running(carriers, Goal.Move.IF_ALL_ARE_LOST));
+    long lastAtSource = workers.lastSequence(link, ConnectorRole.ETCD_SOURCE);
+    // An unverified drain is enough, because the new topics repeat all entries after the
+    // checkpoint.
+    Result result =
+        reconciler.run(
+            new Goal.Drained(sinkSettings, lastAtSource, /* isFinal= */ true, timeout), standby);
+    if (result.verdict() == Verdict.FAILED) {
+      throw failure(link, result.reason());
+    }
+    return lastAtSource;
   }
 
   /**
@@ -130,22 +152,14 @@ record Handover(
   }
 
   private void change(ConnectorRole role) throws InterruptedException {
-    workers.change(update.link(), role, update.settings(role));
-  }
-
-  private void resume(ConnectMirror link) throws InterruptedException {
-    for (ConnectorRole role : ConnectorRole.values()) {
-      workers.resume(link, role);
-    }
-    for (ConnectorRole role : ConnectorRole.values()) {
-      workers.ensureTasks(link, role);
-    }
+    workers.change(update.link(), new Call(Operation.CONFIGURE, role, update.settings(role)));
   }
 
   /** Lets the old generation continue, as far as the workers allow. */
   private void resumeAfter(RsmException failure, ConnectMirror link) throws InterruptedException {
     try {
-      resume(link);
+      reconciler.require(
+          new Goal.Running(LinkUpdate.settingsOf(workers.find(link)), Goal.Move.ALWAYS));
     } catch (RsmException e) {
       failure.addSuppressed(e);
     }

@@ -8,13 +8,13 @@ import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Secrets;
 import io.picsou.cli.connect.pair.SettingKind;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.connect.planner.Goal;
 import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -87,7 +87,7 @@ final class LinkUpdate {
         : inPlace;
   }
 
-  private static Map<ConnectorRole, Map<String, String>> settingsOf(
+  static Map<ConnectorRole, Map<String, String>> settingsOf(
       Map<ConnectorRole, RegisteredConnector> found) {
     Map<ConnectorRole, Map<String, String>> all = new EnumMap<>(ConnectorRole.class);
     found.forEach((role, connector) -> all.put(role, connector.settings()));
@@ -239,34 +239,8 @@ final class LinkUpdate {
         });
   }
 
-  /**
-   * Carries out an update that needs no handover, and starts the connectors that are stopped, have
-   * failed or have lost a worker.
-   *
-   * @param isEnding whether the link only has to deliver its last entries, for which a majority of
-   *     the tasks is enough
-   * @return false if all connectors were current and running
-   */
-  boolean applyInPlace(Map<ConnectorRole, RegisteredConnector> found, boolean isEnding)
-      throws InterruptedException {
-    Set<ConnectorRole> restarted = EnumSet.noneOf(ConnectorRole.class);
-    for (ConnectorRole role : ConnectorRole.values()) {
-      if (!registered.get(role).equals(wanted.get(role))) {
-        workers.change(link, role, wanted.get(role));
-        workers.ensureInstance(link, role);
-        restarted.add(role);
-      }
-      int lost = workers.lostTasks(link.sideOf(role), found.get(role)).size();
-      if (lost > 0 && (!isEnding || 2 * lost >= found.get(role).tasks().size())) {
-        workers.reassign(link, role);
-        restarted.add(role);
-      } else if (workers.start(link, role, found.get(role))) {
-        restarted.add(role);
-      }
-    }
-    for (ConnectorRole role : restarted) {
-      workers.ensureTasks(link, role);
-    }
-    return !restarted.isEmpty();
+  /** Returns the goal that all four connectors run with their new settings. */
+  Goal running(Goal.Move move) {
+    return new Goal.Running(Map.copyOf(wanted), move);
   }
 }

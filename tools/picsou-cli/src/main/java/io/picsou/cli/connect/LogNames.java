@@ -132,7 +132,7 @@ final class LogNames {
         : receiving.setting(ConnectorRole.ETCD_SINK, "rsm.id");
   }
 
-  private LogNameStore store(ConnectMirror mirror, Side side) {
+  private LogNameStore store(ConnectMirror mirror, Side side) throws InterruptedException {
     Site site = session.site(mirror, side);
     return new LogNameStore(site.etcd(), site.config().appliedPrefix());
   }

@@ -3,6 +3,7 @@ package io.picsou.cli.connect;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.connect.planner.Goal;
 import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.util.Collections;
@@ -111,21 +112,17 @@ record PairConnectors(
   }
 
   /** Stops the connectors, starting with the one that writes to etcd. */
-  void stop(PairWorkers workers) throws InterruptedException {
-    for (ConnectorRole role : ConnectorRole.STOP_ORDER) {
-      if (found.containsKey(role)) {
-        workers.stop(direction, role);
-      }
-    }
+  void stop(Reconciler reconciler) throws InterruptedException {
+    reconciler.require(new Goal.Stopped(foundIn(ConnectorRole.STOP_ORDER)));
   }
 
   /** Stops and deletes them. */
-  void remove(PairWorkers workers) throws InterruptedException {
-    stop(workers);
-    for (ConnectorRole role : REMOVAL_ORDER) {
-      if (found.containsKey(role)) {
-        workers.remove(direction, role);
-      }
-    }
+  void remove(Reconciler reconciler) throws InterruptedException {
+    stop(reconciler);
+    reconciler.require(new Goal.Removed(foundIn(REMOVAL_ORDER)));
+  }
+
+  private List<ConnectorRole> foundIn(List<ConnectorRole> order) {
+    return order.stream().filter(found::containsKey).toList();
   }
 }

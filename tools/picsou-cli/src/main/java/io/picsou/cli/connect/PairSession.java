@@ -1,13 +1,16 @@
 package io.picsou.cli.connect;
 
-import io.picsou.cli.connect.check.MemberCheck;
+import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.EtcdConnection;
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.connect.planner.Goal;
 import io.picsou.cli.failover.Confirmation;
+import io.picsou.cli.process.ProgressOutput;
+import io.picsou.cli.process.Time;
+import io.picsou.cli.rest.RestSecurity;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.failover.Operator;
@@ -23,42 +26,74 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
-import java.util.concurrent.Callable;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.Consumer;
+import org.apache.kafka.common.config.ConfigException;
 
 /** The connections of one command to the etcd clusters and workers of a pair. Not thread-safe. */
 final class PairSession implements Operator, AutoCloseable {
-  private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(15);
+  /** Only a command that is killed leaves the lease of {@link #requireTwoClusters} to expire. */
+  private static final Duration LEASE_TTL = Duration.ofSeconds(15);
 
-  /** A side that the operator has declared lost must not delay the promotion for long. */
-  private static final Duration LOST_TIMEOUT = Duration.ofSeconds(5);
+  /** The limit of a request that a promotion can do without, such as one to the lost side. */
+  static final Duration OPTIONAL_TIMEOUT = Duration.ofSeconds(10);
 
   private final Pair pair;
   private final PairWorkers workers;
-  private final Consumer<String> out;
+  private final ProgressOutput out;
   private final Duration timeout;
   private final Side lost;
-  private final Map<Side, KvClient> clusters = new HashMap<>();
-  private final Map<Side, EtcdConfig> configs = new HashMap<>();
+  private final Map<Side, EtcdConnection> clusters = new HashMap<>();
   private final Map<Side, String> outages = new HashMap<>();
   private final LogNames logNames = new LogNames(this);
+  private final DrainRequests drainRequests = new DrainRequests(this, Time.SYSTEM);
   private Promotion promotion = new Promotion(Set.of());
   private boolean mayChange;
 
   /**
+   * Creates a session without contacting any server.
+   *
    * @param timeout the longest time to wait without progress
    * @param lost the side that is expected not to answer; null if both are needed
    */
-  PairSession(Pair pair, PairWorkers workers, Consumer<String> out, Duration timeout, Side lost) {
+  PairSession(Pair pair, RestSecurity login, ProgressOutput out, Duration timeout, Side lost) {
     this.pair = pair;
-    this.workers = workers;
     this.out = out;
     this.timeout = timeout;
     this.lost = lost;
+    Map<Side, ConnectCluster> connect = new HashMap<>();
+    for (Side side : pair.sides()) {
+      ConnectCluster cluster = new ConnectCluster(side, login, out);
+      cluster.retryFor(timeout, !isLost(side));
+      cluster.limitTo(isLost(side) ? OPTIONAL_TIMEOUT : null);
+      connect.put(side, cluster);
+    }
+    this.workers = new PairWorkers(connect, this::etcd, out);
+  }
+
+  /**
+   * Contacts the workers and the etcd members of both sides at once, and does not wait for them.
+   */
+  void contactAll() {
+    pair.sides().forEach(side -> workers.at(side).contact());
+    for (Side side : pair.sides()) {
+      try {
+        etcd(side);
+      } catch (InvalidConfigurationException | ConfigException e) {
+        // The first use of that cluster reports it.
+      }
+    }
+  }
+
+  /** Sets the limit of each request to the workers. Null restores the normal timeouts. */
+  void limitRequestsTo(Duration limit) {
+    pair.sides().forEach(side -> workers.at(side).limitTo(limit));
+  }
+
+  Reconciler reconciler(ConnectMirror link) {
+    return new Reconciler(workers, link, out, Time.SYSTEM);
+  }
+
+  DrainRequests drainRequests() {
+    return drainRequests;
   }
 
   /** Lets {@link #find} restore the connectors that an interrupted command has deleted. */
@@ -93,7 +128,8 @@ final class PairSession implements Operator, AutoCloseable {
   }
 
   /** Returns an executor for failover requests in the given direction. */
-  Executor executor(ConnectMirror direction, Path rescueDirectory, boolean allowIncomplete) {
+  Executor executor(ConnectMirror direction, Path rescueDirectory, boolean allowIncomplete)
+      throws InterruptedException {
     return new Executor(
         site(direction, direction.from()),
         site(direction, direction.to()),
@@ -104,26 +140,20 @@ final class PairSession implements Operator, AutoCloseable {
   }
 
   /** The etcd cluster of a side, with the keys that a direction replicates. */
-  Site site(ConnectMirror direction, Side side) {
+  Site site(ConnectMirror direction, Side side) throws InterruptedException {
     MirrorEnd end = side.etcd();
     Scope scope = direction.keys();
     return Site.ofSink(
         side.name(),
         etcd(side),
-        config(side),
+        etcd(side).config(),
         end.addresses(),
         scope,
         direction.pair().log(pair.other(side)));
   }
 
-  private EtcdConfig config(Side side) {
-    return configs.computeIfAbsent(
-        side, each -> isLost(each) ? each.etcd().config() : MemberCheck.answeringFirst(each));
-  }
-
-  private KvClient etcd(Side side) {
-    Duration limit = side.equals(lost) ? LOST_TIMEOUT : ETCD_TIMEOUT;
-    return clusters.computeIfAbsent(side, each -> new KvClient(config(each), limit));
+  private EtcdConnection etcd(Side side) {
+    return clusters.computeIfAbsent(side, each -> new EtcdConnection(each, isLost(each), out));
   }
 
   /**
@@ -131,9 +161,9 @@ final class PairSession implements Operator, AutoCloseable {
    * IDs cannot show this, because they are derived from the configuration.
    */
   void requireTwoClusters() throws InterruptedException {
-    LeaseClient first = new LeaseClient(etcd(pair.sides().get(0)));
-    long lease = first.grant(ETCD_TIMEOUT);
-    boolean same = new LeaseClient(etcd(pair.sides().get(1))).lives(lease);
+    LeaseClient first = new LeaseClient(etcd(pair.sides().get(0)).client());
+    long lease = first.grant(LEASE_TTL);
+    boolean same = new LeaseClient(etcd(pair.sides().get(1)).client()).lives(lease);
     first.revoke(lease);
     if (same) {
       throw RsmException.fatal(
@@ -160,36 +190,28 @@ final class PairSession implements Operator, AutoCloseable {
       return null;
     }
     try {
-      if (mayChange && !isLost(side)) {
-        workers.restoreBackups(direction, side);
+      if (lost != null) {
+        workers.at(side).expect(direction.rolesAt(side).stream().map(direction::name).toList());
       }
-      return side.equals(lost)
-          ? askLostSide(side, () -> PairConnectors.find(workers, direction, side))
-          : PairConnectors.find(workers, direction, side);
+      PairConnectors connectors = PairConnectors.find(workers, direction, side);
+      boolean restored =
+          mayChange
+              && !isLost(side)
+              && connectors.found().size() < 2
+              && reconciler(direction).require(new Goal.Restored(direction.rolesAt(side)));
+      return restored ? PairConnectors.find(workers, direction, side) : connectors;
     } catch (RsmException e) {
       if (!e.retriable() && !side.equals(lost)) {
         throw e;
       }
-      outages.put(side, e.getMessage());
+      recordOutage(side, e);
       return null;
     }
   }
 
-  /** Workers whose Kafka cluster is lost accept requests, but do not answer them. */
-  static <T> T askLostSide(Side side, Callable<T> request) throws InterruptedException {
-    FutureTask<T> task = new FutureTask<>(request);
-    Thread thread = new Thread(task, "workers-of-" + side.name());
-    thread.setDaemon(true);
-    thread.start();
-    try {
-      return task.get(2 * LOST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    } catch (TimeoutException e) {
-      throw new RsmException("no worker of %s answers".formatted(side.name()), true, null);
-    } catch (ExecutionException e) {
-      throw new RsmException(e.getCause().getMessage(), true, e.getCause());
-    } finally {
-      task.cancel(true);
-    }
+  /** Treats the workers of a side as unreachable for the rest of the session. */
+  void recordOutage(Side side, RsmException cause) {
+    outages.put(side, cause.getMessage());
   }
 
   /** Why {@link #find} has returned null for a side. */
@@ -199,12 +221,17 @@ final class PairSession implements Operator, AutoCloseable {
 
   @Override
   public void say(String line) {
-    out.accept(line);
+    out.say(line);
+  }
+
+  @Override
+  public void beginStep(String step) {
+    out.beginStep(step);
   }
 
   @Override
   public boolean confirm(String question) {
-    return Confirmation.ask(question);
+    return out.whileMuted(() -> Confirmation.ask(question));
   }
 
   @Override
@@ -224,6 +251,7 @@ final class PairSession implements Operator, AutoCloseable {
 
   @Override
   public void close() {
-    clusters.values().forEach(KvClient::close);
+    drainRequests.withdraw();
+    clusters.values().forEach(EtcdConnection::close);
   }
 }

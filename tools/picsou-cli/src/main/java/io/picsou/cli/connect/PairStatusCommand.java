@@ -5,8 +5,10 @@ import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.process.ProgressOutput;
 import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.cli.rest.RestLogin;
+import io.picsou.cli.rest.RestSecurity;
 import io.picsou.cli.status.PairReport;
 import io.picsou.cli.status.ParallelQuery;
 import io.picsou.rsm.etcd.internal.failover.SiteStatus;
@@ -75,12 +77,11 @@ final class PairStatusCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException, InterruptedException {
     Pair pair = file.read();
-    // The queries may share it, because only one of them uses each side's workers.
-    PairWorkers workers = new PairWorkers(pair, login, line -> {});
+    RestSecurity security = login.security();
     Map<String, Callable<List<Response>>> queries = new LinkedHashMap<>();
     for (Side side : pair.sides()) {
-      queries.put("The etcd cluster of " + side, () -> askEtcd(pair, workers, side));
-      queries.put("The Connect cluster of " + side, () -> askWorkers(pair, workers, side));
+      queries.put("The etcd cluster of " + side, () -> askEtcd(pair, security, side));
+      queries.put("The Connect cluster of " + side, () -> askWorkers(pair, security, side));
     }
     ParallelQuery query = new ParallelQuery(Duration.ofSeconds(timeoutSeconds));
     List<Response> responses = query.run(queries);
@@ -94,24 +95,32 @@ final class PairStatusCommand implements Callable<Integer> {
     return report.problems().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 
+  /** Each query needs its own session, because they run concurrently. */
+  private static PairSession open(Pair pair, RestSecurity security) {
+    return new PairSession(pair, security, ProgressOutput.silent(), Duration.ZERO, null);
+  }
+
   private static ConnectMirror linkFrom(Pair pair, Side source) {
     return ConnectMirror.withNewId(pair, source, pair.other(source), false);
   }
 
-  private static List<Response> askEtcd(Pair pair, PairWorkers workers, Side side)
+  private static List<Response> askEtcd(Pair pair, RestSecurity security, Side side)
       throws InterruptedException {
-    try (PairSession session = new PairSession(pair, workers, line -> {}, Duration.ZERO, null)) {
+    try (PairSession session = open(pair, security)) {
       ConnectMirror link =
           session.logNames().current(linkFrom(pair, pair.other(side)), /* sourceIsLost= */ true);
       return List.of(new OfEtcd(side, SiteStatus.read(session.site(link, side))));
     }
   }
 
-  private static List<Response> askWorkers(Pair pair, PairWorkers workers, Side side)
+  private static List<Response> askWorkers(Pair pair, RestSecurity security, Side side)
       throws InterruptedException {
     List<Response> responses = new ArrayList<>();
-    for (Side source : pair.sides()) {
-      responses.add(new OfWorkers(side, source, workers.observe(linkFrom(pair, source), side)));
+    try (PairSession session = open(pair, security)) {
+      for (Side source : pair.sides()) {
+        responses.add(
+            new OfWorkers(side, source, session.workers().observe(linkFrom(pair, source), side)));
+      }
     }
     return responses;
   }

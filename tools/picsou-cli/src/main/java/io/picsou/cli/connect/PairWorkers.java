@@ -7,15 +7,17 @@ import io.picsou.cli.connect.check.TopicReplication;
 import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
-import io.picsou.cli.connect.pair.Pair;
+import io.picsou.cli.connect.pair.EtcdConnection;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.connect.planner.Action.Call;
+import io.picsou.cli.process.ProgressOutput;
 import io.picsou.cli.rest.RegisteredConnector;
-import io.picsou.cli.rest.RegisteredConnector.Task;
-import io.picsou.cli.rest.RestLogin;
 import io.picsou.cli.rest.RestResponse.Offset;
+import io.picsou.cli.rest.WorkerAddress;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import java.time.Duration;
+import io.picsou.rsm.etcd.internal.drain.DrainResponder;
+import io.picsou.rsm.etcd.internal.failover.Replication;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -24,55 +26,57 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Finds, creates, starts and stops a mirror's connectors at the workers of both sides, and prints
- * each change. Not thread-safe.
+ * Sends the requests for a link's connectors to the workers of both sides, and prints each change.
+ * {@link Reconciler} decides which ones are needed. Not thread-safe.
  */
 final class PairWorkers {
-
-  private static final long PAUSE_MILLIS = 200;
-
-  /** How long the worker of a connector's instance normally needs to act on a new state. */
-  private static final Duration INSTANCE_DELAY = Duration.ofSeconds(3);
-
-  /** A source task fails 20 s after it has found that its partition does not exist. */
-  private static final Duration FIRST_RECORD_TIMEOUT = Duration.ofSeconds(30);
-
-  private static final Duration OFFSETS_INTERVAL = Duration.ofSeconds(2);
-
   /** Ends the name of a stopped copy, which keeps a connector's settings while that is deleted. */
   private static final String BACKUP = "-backup";
 
-  private final Map<Side, ConnectCluster> workers = new HashMap<>();
+  private final Map<Side, ConnectCluster> workers;
+  private final Function<Side, EtcdConnection> etcd;
   private final Set<Finding> warnings = new HashSet<>();
-  private final Consumer<String> out;
-  private final Duration instanceDelay;
+  private final ProgressOutput out;
+  private Replication.Lock lock = () -> {};
 
-  PairWorkers(Pair pair, RestLogin login, Consumer<String> out) {
-    pair.sides()
-        .forEach(side -> workers.put(side, new ConnectCluster(side, login.security(), out)));
-    this.out = out;
-    this.instanceDelay = INSTANCE_DELAY;
-  }
-
-  PairWorkers(Map<Side, ConnectCluster> workers, Consumer<String> out, Duration instanceDelay) {
-    this.instanceDelay = instanceDelay;
-    this.workers.putAll(workers);
+  /**
+   * @param etcd is used only for checks
+   */
+  PairWorkers(
+      Map<Side, ConnectCluster> workers, Function<Side, EtcdConnection> etcd, ProgressOutput out) {
+    this.workers = Map.copyOf(workers);
+    this.etcd = etcd;
     this.out = out;
   }
 
-  /** See {@link ConnectCluster#retryFor}. */
-  void retryFor(Duration timeout, Side lost) {
-    workers.forEach((side, cluster) -> cluster.retryFor(timeout, !side.equals(lost)));
+  ConnectCluster at(Side side) {
+    return workers.get(side);
+  }
+
+  /** Makes each later change depend on a lock. */
+  void guardWith(Replication.Lock held) {
+    lock = held;
+  }
+
+  /** Returns the workers of a connector that is about to be changed. */
+  private ConnectCluster forChange(ConnectMirror mirror, ConnectorRole role)
+      throws InterruptedException {
+    lock.requireHeld();
+    return at(mirror.sideOf(role));
+  }
+
+  static String backupName(ConnectMirror mirror, ConnectorRole role) {
+    return mirror.name(role) + BACKUP;
   }
 
   /** Prints one line. */
   void say(String line) {
-    out.accept(line);
+    out.say(line);
   }
 
   /**
@@ -107,19 +111,8 @@ final class PairWorkers {
   Map<ConnectorRole, RegisteredConnector> observe(ConnectMirror mirror, Side side)
       throws InterruptedException {
     Map<ConnectorRole, RegisteredConnector> found = find(mirror, side::equals);
-    for (Map.Entry<ConnectorRole, RegisteredConnector> each : found.entrySet()) {
-      RegisteredConnector connector = each.getValue();
-      List<Task> lost = lostTasks(side, connector);
-      List<Task> tasks = new ArrayList<>(connector.tasks());
-      tasks.replaceAll(
-          task ->
-              task.runs() && lost.contains(task)
-                  ? new Task(task.id(), task.worker(), "UNREACHABLE", null)
-                  : task);
-      each.setValue(
-          new RegisteredConnector(
-              connector.name(), connector.settings(), connector.instance(), tasks));
-    }
+    Set<WorkerAddress> lost = at(side).unreachable().keySet();
+    found.replaceAll((role, connector) -> connector.withLostWorkers(lost));
     return found;
   }
 
@@ -148,7 +141,7 @@ final class PairWorkers {
 
   /** A new check of both sides. */
   Preflight preflight() {
-    return new Preflight(workers);
+    return new Preflight(workers, etcd);
   }
 
   /**
@@ -174,7 +167,7 @@ final class PairWorkers {
 
   private void warnOnce(Finding finding) {
     if (finding.level() == Finding.Level.WARNING && warnings.add(finding)) {
-      out.accept(finding.toString());
+      out.say(finding.toString());
     }
   }
 
@@ -233,63 +226,8 @@ final class PairWorkers {
         offsets.add(new Offset(old.partition(), null));
       }
     }
-    workers.get(mirror.sideOf(role)).alterOffsets(mirror.name(role), offsets);
+    forChange(mirror, role).alterOffsets(mirror.name(role), offsets);
     say("set the offsets of", mirror, role);
-  }
-
-  /**
-   * Waits until each replica has written to its partition, or a task has failed. One replica is
-   * enough for the first copy, but a link stalls later if the others cannot write. The wait ends
-   * when such a task would have failed.
-   *
-   * @param after the entry after which the topics begin
-   */
-  void awaitAllReplicas(ConnectMirror mirror, long after) throws InterruptedException {
-    commitFirstOffsets(mirror, ConnectorRole.ETCD_SOURCE, after);
-    commitFirstOffsets(mirror, ConnectorRole.PICSOU_SOURCE, after);
-    long end = System.nanoTime() + FIRST_RECORD_TIMEOUT.toNanos();
-    for (int round = 0; System.nanoTime() - end < 0; round++) {
-      if ((haveWritten(mirror, ConnectorRole.ETCD_SOURCE, after)
-              && haveWritten(mirror, ConnectorRole.PICSOU_SOURCE, after))
-          || !failures(find(mirror)).isEmpty()) {
-        return;
-      }
-      if (round == 1) {
-        out.accept("  waiting for every replica to write to its partition of the topic");
-      }
-      Thread.sleep(OFFSETS_INTERVAL.toMillis());
-    }
-  }
-
-  /** Restarts a new source that would otherwise show no offset for a minute, by default. */
-  private void commitFirstOffsets(ConnectMirror mirror, ConnectorRole source, long after)
-      throws InterruptedException {
-    // New tasks would wait for the broker of a lost host, which pauses replication.
-    if (!workers.get(mirror.sideOf(source)).unreachable().isEmpty()
-        || haveWritten(mirror, source, after)
-        || lastSequence(mirror, source) > after) {
-      return;
-    }
-    RegisteredConnector connector = current(mirror, source);
-    if (connector != null && !connector.isExactlyOnce() && connector.runsAllTasks()) {
-      restart(mirror, source, /* onlyFailed= */ false);
-    }
-  }
-
-  private boolean haveWritten(ConnectMirror mirror, ConnectorRole source, long after)
-      throws InterruptedException {
-    int replicas = mirror.sideOf(source).replicas();
-    Predicate<Offset> isNew = each -> SourceOffsets.sequence(each.offset()) > after;
-    return replicas == 1
-        || stored(mirror, source).stream()
-            .allMatch(all -> all.stream().filter(isNew).count() >= replicas);
-  }
-
-  /** Restarts a connector and its tasks, or only those that have failed. */
-  void restart(ConnectMirror mirror, ConnectorRole role, boolean onlyFailed)
-      throws InterruptedException {
-    workers.get(mirror.sideOf(role)).restart(mirror.name(role), onlyFailed);
-    say("restarted", mirror, role);
   }
 
   /**
@@ -297,169 +235,72 @@ final class PairWorkers {
    * keeps those of a named topic, and skips the records of earlier links.
    */
   void create(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    ConnectCluster cluster = workers.get(mirror.sideOf(role));
-    String name = mirror.name(role);
-    cluster.create(name, forNewTopic(mirror, role));
+    Map<String, String> settings = forNewTopic(mirror, role);
+    forChange(mirror, role).create(mirror.name(role), settings);
     if (role.isSource()) {
-      cluster.resetOffsets(name);
+      forChange(mirror, role).resetOffsets(mirror.name(role));
     }
     say("registered", mirror, role);
   }
 
-  /** Replaces the settings of a connector. */
-  void change(ConnectMirror mirror, ConnectorRole role, Map<String, String> settings)
-      throws InterruptedException {
-    workers.get(mirror.sideOf(role)).change(mirror.name(role), settings);
-    say("changed the settings of", mirror, role);
-  }
-
-  /** Starts a connector that is stopped or has failed. Returns false if it runs already. */
-  boolean start(ConnectMirror mirror, ConnectorRole role, RegisteredConnector connector)
-      throws InterruptedException {
-    if (connector.isStopped() || (connector.tasks().isEmpty() && connector.failures().isEmpty())) {
-      resume(mirror, role);
-    } else if (!connector.failures().isEmpty()) {
-      restart(mirror, role, /* onlyFailed= */ true);
-    } else {
-      return false;
-    }
-    return true;
-  }
-
-  /** Resumes a stopped connector. */
-  void resume(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    workers.get(mirror.sideOf(role)).resume(mirror.name(role));
-    say("started", mirror, role);
-  }
-
-  /** Returns a connector, or null if it does not exist. */
-  private RegisteredConnector current(ConnectMirror mirror, ConnectorRole role)
-      throws InterruptedException {
-    return workers.get(mirror.sideOf(role)).connectors().get(mirror.name(role));
-  }
-
-  /** See {@link ConnectCluster#lostTasks}. */
-  List<Task> lostTasks(Side side, RegisteredConnector connector) throws InterruptedException {
-    return workers.get(side).lostTasks(connector);
-  }
-
-  /**
-   * Moves a connector's tasks to live workers. Connect delays the tasks of a lost worker by {@code
-   * scheduled.rebalance.max.delay.ms}, but assigns new ones immediately.
-   */
-  void reassign(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    stop(mirror, role);
-    resume(mirror, role);
-    ensureTasks(mirror, role);
-  }
-
-  /** Makes sure that a connector that was resumed gets tasks. */
-  void ensureTasks(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    long end = System.nanoTime() + instanceDelay.toNanos();
-    while (true) {
-      RegisteredConnector connector = current(mirror, role);
-      if (connector == null || !connector.tasks().isEmpty() || !connector.failures().isEmpty()) {
-        return;
-      }
-      if (System.nanoTime() - end >= 0) {
-        ensureInstance(mirror, role);
-        return;
-      }
-      Thread.sleep(PAUSE_MILLIS);
-    }
-  }
-
-  /**
-   * Registers and starts a connector again if its instance has no worker, because only the instance
-   * creates and reconfigures tasks. Connect keeps the offsets under the connector's name.
-   */
-  void ensureInstance(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    ConnectCluster cluster = workers.get(mirror.sideOf(role));
+  /** Sends a call that changes a connector. */
+  void change(ConnectMirror mirror, Call call) throws InterruptedException {
+    ConnectorRole role = call.role();
+    ConnectCluster cluster = forChange(mirror, role);
     String name = mirror.name(role);
-    RegisteredConnector orphan = cluster.isOrphaned(name) ? current(mirror, role) : null;
-    if (orphan == null) {
-      return;
-    }
-    // Settings that the workers refuse could not be registered again.
-    Map<String, String> errors = cluster.validate(name, orphan.settings()).orElse(Map.of());
-    if (!errors.isEmpty()) {
-      throw RsmException.fatal(
-          "%s has lost its worker, and the others refuse its settings: %s".formatted(name, errors));
-    }
-    cluster.create(name + BACKUP, orphan.settings());
-    stop(mirror, role);
-    cluster.remove(name);
-    cluster.create(name, orphan.settings());
-    cluster.remove(name + BACKUP);
-    say("found a new worker for", mirror, role);
-    resume(mirror, role);
+    String done =
+        switch (call.operation()) {
+          case STOP -> {
+            cluster.stop(name);
+            yield "stopped";
+          }
+          case RESUME -> {
+            cluster.resume(name);
+            yield "started";
+          }
+          case CONFIGURE -> {
+            cluster.change(name, call.settings());
+            yield "changed the settings of";
+          }
+          case RESTART_FAILED -> {
+            cluster.restartFailed(name);
+            yield "restarted";
+          }
+          case COMMIT_OFFSETS ->
+              cluster.restartIfAllowed(name) ? "restarted" : "skipped an optional restart of";
+          case BACK_UP -> {
+            cluster.create(backupName(mirror, role), call.settings());
+            yield "looking for a new worker for";
+          }
+          case DELETE -> {
+            cluster.remove(name);
+            yield "removed";
+          }
+          case RESTORE -> {
+            cluster.create(name, call.settings());
+            yield "restored";
+          }
+          case DELETE_BACKUP -> {
+            cluster.remove(backupName(mirror, role));
+            yield "deleted the backup of";
+          }
+          default -> throw new IllegalArgumentException(call.operation() + " is no change");
+        };
+    say(done, mirror, role);
   }
 
   /**
-   * Restores the connectors of a side that an interrupted {@link #ensureInstance} has deleted. They
-   * are stopped afterwards.
+   * Whether the tasks of the link's etcd sink, which has these settings, answer a request for a
+   * drain.
    */
-  void restoreBackups(ConnectMirror mirror, Side side) throws InterruptedException {
-    ConnectCluster cluster = workers.get(side);
-    Map<String, RegisteredConnector> all = cluster.connectors();
-    for (ConnectorRole role : ConnectorRole.values()) {
-      String name = mirror.name(role);
-      RegisteredConnector backup = all.get(name + BACKUP);
-      if (backup != null && mirror.sideOf(role).equals(side)) {
-        if (!all.containsKey(name)) {
-          cluster.create(name, backup.settings());
-          say("restored", mirror, role);
-        }
-        cluster.remove(backup.name());
-      }
-    }
-  }
-
-  /**
-   * Stops a connector, and waits until its tasks have ended. It keeps its offsets. The leader
-   * removes the tasks, but only the instance reports STOPPED, and its worker may be lost.
-   */
-  void stop(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    ConnectCluster cluster = workers.get(mirror.sideOf(role));
-    String name = mirror.name(role);
-    RegisteredConnector connector = current(mirror, role);
-    if (connector == null) {
-      return;
-    }
-    // An instance without a worker still reports STOPPED after it was resumed.
-    cluster.stop(name);
-    if (connector.isStopped() && connector.tasks().isEmpty()) {
-      return;
-    }
-    long end = System.nanoTime() + cluster.retryTimeout().toNanos();
-    long reportDue = System.nanoTime() + instanceDelay.toNanos();
-    while ((connector = current(mirror, role)) != null) {
-      if (connector.tasks().isEmpty()
-          && (connector.isStopped() || System.nanoTime() - reportDue >= 0)) {
-        break;
-      }
-      if (System.nanoTime() - end > 0) {
-        throw RsmException.fatal(
-            "%s has not stopped within %d s; check the logs of %s's workers, then run this command again"
-                .formatted(name, cluster.retryTimeout().toSeconds(), mirror.sideOf(role).name()));
-      }
-      Thread.sleep(PAUSE_MILLIS);
-    }
-    say("stopped", mirror, role);
-  }
-
-  /** Removes a connector that was stopped. */
-  void remove(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    workers.get(mirror.sideOf(role)).remove(mirror.name(role));
-    say("removed", mirror, role);
+  boolean canReport(ConnectMirror mirror, Map<String, String> settings)
+      throws InterruptedException {
+    return !settings.getOrDefault(DrainResponder.SETTING, "").strip().equalsIgnoreCase("false")
+        && at(mirror.to())
+            .allDefine(mirror.name(ConnectorRole.ETCD_SINK), settings, DrainResponder.SETTING);
   }
 
   private void say(String what, ConnectMirror mirror, ConnectorRole role) {
-    out.accept("  %s %s at %s".formatted(what, mirror.name(role), mirror.sideOf(role).name()));
-  }
-
-  /** Returns one line for each distinct failure of the connectors and their tasks. */
-  static List<String> failures(Map<ConnectorRole, RegisteredConnector> found) {
-    return found.values().stream().flatMap(each -> each.failures().stream()).toList();
+    out.say("  %s %s at %s".formatted(what, mirror.name(role), mirror.sideOf(role).name()));
   }
 }

@@ -33,6 +33,14 @@ final class SourceOffsets {
     return sequence(offset) - shift(offset, baseRevision);
   }
 
+  /** Returns the entry of a new revision, by the numbering of the newest offset of its source. */
+  static long sequenceOf(long revision, Collection<Map<String, Object>> stored, long baseRevision) {
+    return revision
+        + shift(
+            stored.stream().max(Comparator.comparingLong(SourceOffsets::sequence)).orElse(Map.of()),
+            baseRevision);
+  }
+
   /** Returns whether an offset proves that its cluster has lost revisions up to a checkpoint. */
   static boolean wentBack(Map<String, Object> offset, long checkpoint, long baseRevision) {
     return checkpoint < RENUMBERED

@@ -2,6 +2,7 @@ package io.picsou.cli.connect;
 
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.failover.RescueOptions;
+import io.picsou.cli.process.ProgressOutput;
 import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Request.Consent;
@@ -52,7 +53,8 @@ final class StartCommand implements Callable<Integer> {
             replace ? Consent.REPLACE : Consent.NONE,
             replace ? Trigger.NEW_COPY : Trigger.START,
             discardedEpoch);
-    try (PairSession session = options.open(wanted.pair(), null, rescue.dryRun())) {
+    try (ProgressOutput out = options.begin();
+        PairSession session = options.open(wanted.pair(), out, null, rescue.dryRun())) {
       Scope scope = wanted.keys();
       if (!scope.equals(Scope.ALL)) {
         session.say("The pair replicates " + scope + " only.");

@@ -3,6 +3,7 @@ package io.picsou.cli.connect;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.process.ProgressOutput;
 import io.picsou.rsm.RsmException;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -15,7 +16,7 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
- * {@code picsou connect stop}: stops replication. It asks etcd only if the addresses in the pair
+ * {@code picsou connect stop}: stops replication. It needs etcd only if the addresses in the pair
  * file do not show that the connectors are the pair's own.
  */
 @Command(
@@ -35,7 +36,8 @@ final class StopCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     Pair pair = file.read();
-    try (PairSession session = options.open(pair, null, /* dryRun= */ false)) {
+    try (ProgressOutput out = options.begin();
+        PairSession session = options.open(pair, out, null, /* dryRun= */ false)) {
       Set<String> problems = new HashSet<>();
       List<PairConnectors> own = new ArrayList<>();
       for (Side from : pair.sides()) {
@@ -44,9 +46,9 @@ final class StopCommand implements Callable<Integer> {
       }
       for (PairConnectors each : own) {
         if (remove) {
-          each.remove(session.workers());
+          each.remove(session.reconciler(each.direction()));
         } else {
-          each.stop(session.workers());
+          each.stop(session.reconciler(each.direction()));
         }
       }
       if (!problems.isEmpty()) {

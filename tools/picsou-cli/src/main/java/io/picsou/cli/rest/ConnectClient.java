@@ -36,8 +36,6 @@ import javax.net.ssl.SSLContext;
 public final class ConnectClient {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration RETRY_BACKOFF = Duration.ofMillis(300);
-  private static final Duration FIRST_REPORT = Duration.ofSeconds(3);
-  private static final Duration REPORT_INTERVAL = Duration.ofSeconds(20);
   private static final int MAX_REDIRECTS = 5;
 
   /** 303 is excluded: it asks for a GET, whose success would be mistaken for that of the change. */
@@ -76,16 +74,16 @@ public final class ConnectClient {
 
   /**
    * Sends an idempotent request until its response is final or the time is up. Workers that cannot
-   * be reached are not waited for.
+   * be reached are not waited for, but a gateway that answers with 502, 503 or 504 is.
    *
    * @param temporary whether the same request may get a better response later
-   * @param waiting takes the reason for a wait that lasts more than a few seconds
+   * @param waiting takes the reason for each repetition
    */
   public RestResponse retry(
       Request request, Duration limit, Predicate<RestResponse> temporary, Consumer<String> waiting)
       throws UnreachableException, InterruptedException {
     long start = System.nanoTime();
-    long nextReport = FIRST_REPORT.toNanos();
+
     while (true) {
       String reason;
       try {
@@ -95,15 +93,12 @@ public final class ConnectClient {
         }
         reason = response.error();
       } catch (UnreachableException e) {
-        if (!e.timedOut() || System.nanoTime() - start > limit.toNanos()) {
+        if (!e.isTemporary() || System.nanoTime() - start > limit.toNanos()) {
           throw e;
         }
         reason = e.getMessage();
       }
-      if (System.nanoTime() - start > nextReport) {
-        nextReport = System.nanoTime() - start + REPORT_INTERVAL.toNanos();
-        waiting.accept(request + ": " + reason);
-      }
+      waiting.accept(reason);
       Thread.sleep(RETRY_BACKOFF.toMillis());
     }
   }
@@ -116,7 +111,7 @@ public final class ConnectClient {
   public RestResponse send(Request request) throws UnreachableException, InterruptedException {
     List<String> reasons = new ArrayList<>();
     RestResponse failure = null;
-    boolean timedOut = false;
+    boolean isTemporary = false;
     int first = preferred;
     for (int i = 0; i < workers.size(); i++) {
       int index = (first + i) % workers.size();
@@ -130,15 +125,16 @@ public final class ConnectClient {
         if (response.isConnectError()) {
           failure = response;
         }
+        isTemporary |= response.isGatewayError();
         reasons.add(reason(worker, response.error()));
       } catch (IOException e) {
-        timedOut |=
+        isTemporary |=
             e instanceof HttpTimeoutException && !(e instanceof HttpConnectTimeoutException);
         reasons.add(reason(worker, describe(e)));
       }
     }
     if (failure == null) {
-      throw new UnreachableException(String.join("; ", reasons), timedOut);
+      throw new UnreachableException(String.join("; ", reasons), isTemporary);
     }
     return failure;
   }

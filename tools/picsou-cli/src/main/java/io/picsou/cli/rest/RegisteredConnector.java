@@ -1,8 +1,12 @@
 package io.picsou.cli.rest;
 
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
@@ -13,10 +17,18 @@ import java.util.stream.Stream;
  */
 public record RegisteredConnector(
     String name, Map<String, String> settings, Task instance, List<Task> tasks) {
+  /** The state that the command gives to a task whose worker does not answer. */
+  private static final String UNREACHABLE = "UNREACHABLE";
+
   /** The state of a task or an instance. Its error is one line, or null without a trace. */
   public record Task(int id, String worker, String state, String error) {
     public boolean runs() {
       return state.equals("RUNNING");
+    }
+
+    /** Whether it is known to have no worker. */
+    public boolean isLost() {
+      return state.equals("UNASSIGNED") || state.equals(UNREACHABLE);
     }
   }
 
@@ -31,6 +43,31 @@ public record RegisteredConnector(
    */
   public boolean isExactlyOnce() {
     return setting("exactly.once.support").equalsIgnoreCase("required");
+  }
+
+  /** Returns the settings in which the selected keys have their wanted value, or are removed. */
+  public Map<String, String> settingsWith(Map<String, String> wanted, Predicate<String> selected) {
+    Map<String, String> merged = new TreeMap<>(settings);
+    merged.keySet().removeIf(selected);
+    wanted.keySet().stream().filter(selected).forEach(key -> merged.put(key, wanted.get(key)));
+    return merged;
+  }
+
+  /** Returns {@code tasks.max}, which is the number of replicas for a connector of a pair. */
+  public int maxTasks() {
+    String value = setting("tasks.max").strip();
+    return value.matches("[1-9]\\d{0,3}") ? Integer.parseInt(value) : 1;
+  }
+
+  /** Returns a copy in which the tasks of the given workers are UNREACHABLE. */
+  public RegisteredConnector withLostWorkers(Collection<WorkerAddress> lost) {
+    List<Task> corrected = new ArrayList<>(tasks);
+    corrected.replaceAll(
+        task ->
+            !task.isLost() && lost.stream().anyMatch(each -> each.isWorker(task.worker()))
+                ? new Task(task.id(), task.worker(), UNREACHABLE, task.error())
+                : task);
+    return new RegisteredConnector(name, settings, instance, corrected);
   }
 
   public boolean isStopped() {

@@ -41,6 +41,16 @@ public record RestResponse(int status, String body) {
     return status / 100 == 5;
   }
 
+  /** Whether a gateway reports that it has not reached a worker. */
+  boolean isGatewayError() {
+    return status == 502 || status == 503 || status == 504;
+  }
+
+  /** Whether the login lacks the permission for the request. */
+  public boolean isForbidden() {
+    return status == UNAUTHORIZED || status == FORBIDDEN;
+  }
+
   /** Connect's own errors are JSON objects with an error code; those of gateways are not. */
   boolean isConnectError() {
     return json().has("error_code");
@@ -107,6 +117,14 @@ public record RestResponse(int status, String body) {
       }
     }
     return errors;
+  }
+
+  /** Whether a validation lists a setting as one that the plugin defines. */
+  public boolean definesSetting(String key) {
+    return json()
+        .path("configs")
+        .valueStream()
+        .anyMatch(each -> each.at("/definition/name").asText().equals(key));
   }
 
   /** Joins this list with {@code expand=info} and one with {@code expand=status}, by name. */

@@ -6,15 +6,18 @@ import java.io.IOException;
 public final class UnreachableException extends IOException {
   private static final long serialVersionUID = 1;
 
-  private final boolean timedOut;
+  private final boolean isTemporary;
 
-  UnreachableException(String reasons, boolean timedOut) {
+  UnreachableException(String reasons, boolean isTemporary) {
     super(reasons);
-    this.timedOut = timedOut;
+    this.isTemporary = isTemporary;
   }
 
-  /** Whether a worker accepted the connection and was only slow. */
-  public boolean timedOut() {
-    return timedOut;
+  /**
+   * Whether a worker accepted the connection and was only slow, or a gateway may find another
+   * worker.
+   */
+  public boolean isTemporary() {
+    return isTemporary;
   }
 }

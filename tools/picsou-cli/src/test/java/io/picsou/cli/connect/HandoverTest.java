@@ -2,10 +2,16 @@ package io.picsou.cli.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.connect.planner.Action;
+import io.picsou.cli.connect.planner.Action.Call;
+import io.picsou.cli.connect.planner.Action.Operation;
+import io.picsou.cli.connect.planner.Action.Verdict;
+import io.picsou.cli.connect.planner.Goal;
 import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Replication;
@@ -14,7 +20,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -27,6 +33,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Interrupts changes of a {@link LinkModel} after every request, and continues in every way. */
 class HandoverTest {
   private static final int NEVER = Integer.MAX_VALUE;
+
+  static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private LinkModel model;
   private final FakePrimary primary = new FakePrimary();
@@ -60,7 +68,7 @@ class HandoverTest {
   }
 
   /** Returns a pair file. Each digit is a member of its side. */
-  private static Map<String, String> file(String a, String b, boolean namesTopics) {
+  static Map<String, String> file(String a, String b, boolean namesTopics) {
     Map<String, String> file = new HashMap<>();
     Map.of("a", a, "b", b)
         .forEach(
@@ -198,16 +206,10 @@ class HandoverTest {
     file.put("exactly.once.support", "");
     begin(file);
     model.setCut(true);
-    AtomicLong applied = new AtomicLong(model.settle());
+    model.settle();
     model.receiveWithoutCommit(1);
-    ConnectMirror link = LinkModel.link(file);
-    ConnectorDrain drain = drain(link);
-    drain.begin(model.workers(link).find(link, link.to()::equals));
 
-    // The sink applies one entry between two reads of its checkpoint.
-    assertThat(drain.finish(() -> applied.updateAndGet(last -> Math.min(last + 1, model.settle()))))
-        .isEmpty();
-    assertThat(applied).hasValue(model.received());
+    continueWith(Sequel.DRAIN_WITHOUT_PRIMARY, file);
   }
 
   @ParameterizedTest
@@ -234,7 +236,7 @@ class HandoverTest {
     continueWith(Sequel.STOP, file);
     model.loseInstance(ConnectorRole.ETCD_SINK);
     ConnectMirror link = LinkModel.link(file);
-    model.workers(link).resume(link, ConnectorRole.ETCD_SINK);
+    model.workers(link).change(link, new Call(Operation.RESUME, ConnectorRole.ETCD_SINK));
 
     continueWith(Sequel.STOP, file);
     assertThat(model.wouldStart(ConnectorRole.ETCD_SINK)).isFalse();
@@ -278,7 +280,8 @@ class HandoverTest {
     model.delayCommits(ConnectorRole.PICSOU_SOURCE);
 
     continueWith(Sequel.DRAIN, file);
-    assertThat(model.output()).noneMatch(line -> line.contains("waiting"));
+    assertThat(model.now()).isLessThan(Duration.ofSeconds(5));
+    assertThat(model.slowRequests()).allMatch(request -> request.contains("etcd-source"));
     assertThat(model.settle()).as("the link continues").isEqualTo(model.head());
   }
 
@@ -303,7 +306,7 @@ class HandoverTest {
     model.delayCommits(ConnectorRole.ETCD_SOURCE);
     ConnectMirror link = LinkModel.link(file);
 
-    drain(link).begin(model.workers(link).find(link));
+    drain(link, model.workers(link).find(link)).begin();
     assertThat(model.changes()).isZero();
   }
 
@@ -316,8 +319,8 @@ class HandoverTest {
     model.write();
     ConnectMirror link = LinkModel.link(file);
 
-    model.workers(link).awaitAllReplicas(link, 0);
-    model.workers(link).awaitAllReplicas(link, 0);
+    model.reconciler(link).require(new Goal.Healthy(0, null, TIMEOUT));
+    model.reconciler(link).require(new Goal.Healthy(0, null, TIMEOUT));
     assertThat(model.output()).hasSize(2).allMatch(line -> line.contains("restarted"));
   }
 
@@ -385,22 +388,59 @@ class HandoverTest {
     assertReplicates(file("0", "012", false));
   }
 
-  /** The sequence number of a revision is one less, because the model's log has no base. */
   @Test
-  void aRevisionIsDeliveredOnlyByALinkThatWorks() throws InterruptedException {
+  void anEntryIsDeliveredOnlyByALinkThatWorks() throws InterruptedException {
     begin(file("012", "0", false));
-    ConnectorDrain drain = drain(LinkModel.link(file("012", "0", false)));
+    Reconciler reconciler = model.reconciler(LinkModel.link(file("012", "0", false)));
     long delivered = model.settle();
     model.setCut(true);
     model.write();
 
-    assertThat(drain.awaitRevision(delivered + 1, model::settle)).isTrue();
-    assertThat(drain.awaitRevision(delivered + 2, model::settle)).isFalse();
+    assertThat(reconciler.run(new Goal.Delivered(delivered, TIMEOUT), model))
+        .isEqualTo(Action.REACHED);
+    assertThat(reconciler.run(new Goal.Delivered(delivered + 1, TIMEOUT), model).reason())
+        .contains("has delivered no entry");
+
     model.setCut(false);
-    model.settle();
-    assertThat(drain.awaitRevision(model.head() + 1, () -> delivered))
-        .as("the checkpoint of an idle sink lags")
-        .isTrue();
+    model.kill("b0:1");
+    assertThat(reconciler.run(new Goal.Delivered(model.head(), TIMEOUT), model))
+        .as("with a checkpoint that lags")
+        .isEqualTo(Action.REACHED);
+  }
+
+  @Test
+  void aUsersConnectorWithTheNameOfABackupIsKept() throws InterruptedException {
+    begin(file("0", "0", false));
+    model.addConnector("a-to-b-etcd-sink-backup", Map.of("connector.class", "FileSink"));
+
+    start(file("0", "0", false), NEVER, null);
+
+    assertThat(model.backups()).containsExactly("a-to-b-etcd-sink-backup");
+  }
+
+  /** A stop takes no lock, because it must work without etcd. */
+  @ParameterizedTest
+  @ValueSource(strings = {"0", "012"})
+  void aStopAtAnyPointOfAStartLeavesALinkThatResumes(String members) throws InterruptedException {
+    Map<String, String> file = file("0", members, false);
+    AtomicInteger left = new AtomicInteger();
+    for (int requests = 1; left.get() <= 0; requests++) {
+      begin(file("0", "0", false));
+      model.loseInstance(ConnectorRole.ETCD_SINK);
+      model.loseTasks(ConnectorRole.ETCD_SINK);
+      left.set(requests);
+      model.afterChange(
+          () -> {
+            if (left.decrementAndGet() == 0) {
+              assertDoesNotThrow(() -> continueWith(Sequel.STOP, file));
+            }
+          });
+      apply(file);
+
+      start(file, NEVER, null);
+      assertReplicates(file);
+      assertThat(model.backups()).isEmpty();
+    }
   }
 
   private void begin(Map<String, String> file) {
@@ -413,8 +453,6 @@ class HandoverTest {
   /** Applies a file, and returns false if the failure after some requests has ended that. */
   private boolean start(Map<String, String> file, int requests, RuntimeException failure)
       throws InterruptedException {
-    ConnectMirror link = LinkModel.link(file);
-    PairWorkers workers = model.workers(link);
     int before = model.changes();
     model.afterChange(
         () -> {
@@ -423,16 +461,7 @@ class HandoverTest {
           }
         });
     try {
-      for (Side side : link.pair().sides()) {
-        workers.restoreBackups(link, side);
-      }
-      Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
-      LinkUpdate update = LinkUpdate.plan(workers, link, found);
-      if (update.needsHandover()) {
-        new Handover(workers, update, drain(link), model::settle, primary).run(found);
-      } else {
-        update.applyInPlace(found, /* isEnding= */ false);
-      }
+      apply(file);
       return true;
     } catch (Killed | RsmException e) {
       if (failure == null) {
@@ -445,29 +474,49 @@ class HandoverTest {
     }
   }
 
-  private ConnectorDrain drain(ConnectMirror link) {
-    return new ConnectorDrain(model.workers(link), link, Duration.ZERO, Duration.ZERO);
+  private void apply(Map<String, String> file) throws InterruptedException {
+    ConnectMirror link = LinkModel.link(file);
+    PairWorkers workers = model.workers(link);
+    Reconciler reconciler = model.reconciler(link);
+    reconciler.require(new Goal.Restored(ConnectorRole.STOP_ORDER));
+    Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
+    LinkUpdate update = LinkUpdate.plan(workers, link, found);
+    if (update.needsHandover()) {
+      model.requestReports();
+      new Handover(workers, update, reconciler, model, primary, TIMEOUT).run(found);
+    } else {
+      reconciler.require(update.running(Goal.Move.IF_ANY_IS_LOST));
+    }
+  }
+
+  private ConnectorDrain drain(ConnectMirror link, Map<ConnectorRole, RegisteredConnector> found) {
+    return new ConnectorDrain(model.workers(link), model.reconciler(link), link, found, TIMEOUT);
   }
 
   private void continueWith(Sequel sequel, Map<String, String> file) throws InterruptedException {
     ConnectMirror link = LinkModel.link(file);
     PairWorkers workers = model.workers(link);
     if (sequel == Sequel.STOP) {
+      model.reconciler(link).require(new Goal.Restored(ConnectorRole.STOP_ORDER));
       for (Side side : List.of(link.to(), link.from())) {
-        PairConnectors.find(workers, link, side).stop(workers);
+        PairConnectors.find(workers, link, side).stop(model.reconciler(link));
       }
     } else if (sequel == Sequel.DRAIN || sequel == Sequel.DRAIN_WITHOUT_PRIMARY) {
       Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
       found
           .keySet()
           .removeIf(role -> sequel != Sequel.DRAIN && link.sideOf(role).equals(link.from()));
-      ConnectorDrain drain = drain(link);
-      drain.begin(found);
-      assertThat(drain.finish(model::settle)).isEmpty();
-      assertThat(model.settle())
+      ConnectorDrain drain = drain(link, found);
+      drain.begin();
+      long lastAtSource = drain.findEndOfSourceTopic();
+      long received = model.received();
+      model.requestReports();
+      assertThat(drain.finish(model, lastAtSource).verdict())
+          .as("%s", model.output())
+          .isNotEqualTo(Verdict.FAILED);
+      assertThat(model.checkpoint())
           .as("a promotion has all that was received")
-          .isEqualTo(model.received());
-      drain.resumeReceivers();
+          .isGreaterThanOrEqualTo(received);
     }
   }
 

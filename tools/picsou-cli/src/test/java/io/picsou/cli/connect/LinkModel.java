@@ -14,25 +14,34 @@ import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.process.FakeTime;
+import io.picsou.cli.process.ProgressOutput;
 import io.picsou.cli.rest.ConnectClient.Request;
 import io.picsou.cli.rest.RestResponse;
+import io.picsou.rsm.etcd.internal.drain.DrainResponder;
+import io.picsou.rsm.etcd.internal.records.DrainReport;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 
 /**
  * The workers, topics and clusters of one link from a to b, without threads or sockets. An entry is
- * its sequence number. Whatever would fail a real task or lose an entry fails an assertion.
+ * its sequence number. Whatever would fail a real task or lose an entry fails an assertion. The
+ * sink works only while the command sleeps, or in {@link #settle}, so a drain that ends early is
+ * noticed.
  */
-final class LinkModel {
+final class LinkModel implements Standby {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String ID = "a-to-b-1";
 
@@ -62,6 +71,19 @@ final class LinkModel {
 
   /** The offsets that sources report until they stop or restart. */
   private final Map<ConnectorRole, Map<String, Long>> flushed = new EnumMap<>(ConnectorRole.class);
+
+  private final FakeTime time = new FakeTime(this::tick);
+  private final Map<Integer, DrainReport> reports = new TreeMap<>();
+
+  /** Until when no task can read a partition of the standby's topic. */
+  private final Map<Integer, Duration> offlineUntil = new HashMap<>();
+
+  /** The requests that need Connect's leader or its config topic. */
+  private final List<String> slowRequests = new ArrayList<>();
+
+  private boolean canReport = true;
+  private boolean hasMetrics = true;
+  private boolean hasHeartbeats;
 
   private Runnable afterChange = () -> {};
   private int changes;
@@ -102,7 +124,116 @@ final class LinkModel {
     for (Side side : link.pair().sides()) {
       clusters.put(side, new ConnectCluster(side, (request, limit) -> answer(link, request)));
     }
-    return new PairWorkers(clusters, output::add, Duration.ZERO);
+    return new PairWorkers(
+        clusters,
+        side -> {
+          throw new AssertionError("the model has no etcd");
+        },
+        new ProgressOutput(output::add, time));
+  }
+
+  Reconciler reconciler(ConnectMirror link) {
+    return new Reconciler(workers(link), link, new ProgressOutput(output::add, time), time);
+  }
+
+  Duration now() {
+    return time.now();
+  }
+
+  List<String> slowRequests() {
+    return slowRequests;
+  }
+
+  boolean runs(ConnectorRole role) {
+    return running.contains(role);
+  }
+
+  void useOldPlugins() {
+    canReport = false;
+  }
+
+  void hideMetrics() {
+    hasMetrics = false;
+  }
+
+  void sendHeartbeats() {
+    hasHeartbeats = true;
+  }
+
+  void takeOffline(int partition, Duration period) {
+    offlineUntil.put(partition, now().plus(period));
+  }
+
+  void addConnector(String name, Map<String, String> config) {
+    backups.put(name, JSON.valueToTree(config));
+  }
+
+  @Override
+  public long checkpoint() {
+    return checkpoint;
+  }
+
+  @Override
+  public void requestReports() {
+    reports.clear();
+  }
+
+  @Override
+  public Map<Integer, DrainReport> reports() {
+    return Map.copyOf(reports);
+  }
+
+  /** The sink applies a few entries, and reports the partitions that it has finished. */
+  private void tick() {
+    if (hasHeartbeats) {
+      head++;
+    }
+    read();
+    deliver(head);
+    apply(checkpoint + 4);
+    for (int index = 0; canReport && sinkWorks() && index < tasks(ETCD_SINK); index++) {
+      if (reports.getOrDefault(index, DrainReport.READING).state() != DrainReport.State.END) {
+        reports.put(index, report(index));
+      }
+    }
+  }
+
+  private DrainReport report(int index) {
+    if (!isOnline(index)) {
+      return DrainReport.READING;
+    }
+    if (!hasMetrics) {
+      return new DrainReport(DrainReport.State.UNMEASURED, 0);
+    }
+    // A task may report entries that another one has yet to apply.
+    return receivedIn(index).isEmpty()
+        ? new DrainReport(DrainReport.State.EMPTY, 0)
+        : new DrainReport(DrainReport.State.END, receivedIn(index).last());
+  }
+
+  private NavigableSet<Long> receivedIn(int index) {
+    return topics.containsKey(topic(ETCD_SINK))
+        ? topics.get(topic(ETCD_SINK)).get(index)
+        : new TreeSet<>();
+  }
+
+  private boolean isOnline(int index) {
+    return now().compareTo(offlineUntil.getOrDefault(index, Duration.ZERO)) >= 0;
+  }
+
+  private boolean sinkWorks() {
+    return running.contains(ETCD_SINK)
+        && !failsSink.test(settings.get(ETCD_SINK))
+        && !deadMembers.containsAll(endpoints(ETCD_SINK));
+  }
+
+  private void apply(long limit) {
+    while (sinkWorks()
+        && checkpoint < limit
+        && IntStream.range(0, tasks(ETCD_SINK))
+            .anyMatch(index -> isOnline(index) && receivedIn(index).contains(checkpoint + 1))) {
+      checkpoint++;
+    }
   }
 
   List<String> output() {
@@ -201,6 +332,9 @@ final class LinkModel {
     Object body = Map.of();
     if (request.path().startsWith("/connectors?")) {
       body = list(link);
+    } else if (request.path().endsWith("/validate") && canReport) {
+      body =
+          Map.of("configs", List.of(Map.of("definition", Map.of("name", DrainResponder.SETTING))));
     }
     for (ConnectorRole role : ConnectorRole.values()) {
       String name = path.length > 2 ? path[2] : request.body().path("name").asText();
@@ -213,6 +347,7 @@ final class LinkModel {
       if (!name.equals(link.name(role))) {
         continue;
       }
+      slowRequests.add(request.toString());
       if (request.path().endsWith("/restart")) {
         return isOrphaned(role)
             ? new RestResponse(409, "no known leader URL")
@@ -248,7 +383,8 @@ final class LinkModel {
           Map<String, String> state = Map.of("state", runs ? "RUNNING" : "STOPPED");
           boolean hasFailed = role == ETCD_SINK && failsSink.test(config);
           Object task = hasFailed ? Map.of("state", "FAILED") : state;
-          List<?> tasks = runs ? List.of(task) : List.of();
+          List<?> tasks =
+              Collections.nCopies(runs ? Integer.parseInt(config.get("tasks.max")) : 0, task);
           Object status =
               Map.of(
                   "connector",
@@ -315,13 +451,7 @@ final class LinkModel {
   long settle() {
     read();
     deliver(head);
-    if (running.contains(ETCD_SINK)
-        && !failsSink.test(settings.get(ETCD_SINK))
-        && !deadMembers.containsAll(endpoints(ETCD_SINK))) {
-      while (copies(ETCD_SINK, checkpoint + 1) > 0) {
-        checkpoint++;
-      }
-    }
+    apply(head);
     return checkpoint;
   }
 

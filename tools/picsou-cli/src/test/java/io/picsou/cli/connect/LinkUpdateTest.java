@@ -5,9 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.connect.planner.Action;
+import io.picsou.cli.connect.planner.ConnectorPlanner;
+import io.picsou.cli.connect.planner.Goal;
+import io.picsou.cli.connect.planner.Journal;
+import io.picsou.cli.connect.planner.LinkState;
 import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.rsm.RsmException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -145,7 +151,14 @@ class LinkUpdateTest {
         ConnectorRole.ETCD_SINK,
         new RegisteredConnector(sink.name(), sink.settings(), sink.instance(), tasks));
 
-    assertThat(LinkUpdate.plan(workers, link, found).applyInPlace(found, isEnding))
-        .isEqualTo(moves);
+    LinkState state = new LinkState(found, Map.of(), Map.of(), 0, Map.of(), false, Duration.ZERO);
+    Goal goal =
+        LinkUpdate.plan(workers, link, found)
+            .running(isEnding ? Goal.Move.IF_HALF_ARE_LOST : Goal.Move.IF_ANY_IS_LOST);
+    assertThat(ConnectorPlanner.next(goal, state, Journal.begin(state, Duration.ZERO)))
+        .isEqualTo(
+            moves
+                ? new Action.Call(Action.Operation.STOP, ConnectorRole.ETCD_SINK)
+                : Action.REACHED);
   }
 }

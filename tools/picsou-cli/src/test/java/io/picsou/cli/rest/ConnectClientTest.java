@@ -47,6 +47,8 @@ class ConnectClientTest {
     String elsewhere = "http://localhost:" + server.getAddress().getPort() + "/worker/connectors";
     switch (base) {
       case "down" -> send(exchange, 503, "no healthy upstream");
+      case "502", "503", "504" ->
+          send(exchange, requests.size() == 1 ? Integer.parseInt(base) : 200, "gateway");
       case "busy" -> send(exchange, 500, "{\"error_code\": 500, \"message\": \"timed\\nout\"}");
       case "moved" -> redirect(exchange, "/worker/connectors");
       case "elsewhere" -> redirect(exchange, elsewhere);
@@ -93,11 +95,18 @@ class ConnectClientTest {
   }
 
   @Test
-  void doesNotWaitForAGatewayWithoutWorkers() {
-    assertThatThrownBy(() -> client("down").retry(CREATE, Duration.ofDays(1), r -> true, r -> {}))
+  void givesUpOnAGatewayWithoutWorkersAtTheLimit() {
+    assertThatThrownBy(() -> client("down").retry(CREATE, Duration.ZERO, r -> true, r -> {}))
         .isInstanceOf(UnreachableException.class)
         .hasMessageEndingWith("HTTP status 503");
-    assertThat(requests).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"502", "503", "504"})
+  void repeatsARequestThatALoadBalancerHasFailed(String status) throws Exception {
+    assertThat(client(status).retry(CREATE, Duration.ofDays(1), r -> false, r -> {}).isSuccess())
+        .isTrue();
+    assertThat(requests).hasSize(2);
   }
 
   @Test

@@ -13,7 +13,7 @@ import org.apache.kafka.common.TopicPartition;
  * of the worker's consumer, which runs in the same process. While the partition is paused, the
  * value is that of the last fetch.
  */
-final class ConsumerLag {
+public final class ConsumerLag {
   private static final String BEANS =
       "kafka.consumer:type=consumer-fetch-manager-metrics,client-id=*,topic=*,partition=%d,*";
 
@@ -26,7 +26,7 @@ final class ConsumerLag {
   /**
    * @param settings the task's settings
    */
-  ConsumerLag(Map<String, String> settings, TopicPartition partition) {
+  public ConsumerLag(Map<String, String> settings, TopicPartition partition) {
     this.partition = partition;
     String clientId = settings.get("consumer.override.client.id");
     client =
@@ -38,19 +38,39 @@ final class ConsumerLag {
 
   /** Returns the lag, or 0 if the consumer does not report it. */
   long records() {
-    double maxLag = 0;
+    return (long) lag();
+  }
+
+  /** Returns the offsets between the consumer's position and the end, or NaN if that is unknown. */
+  public double lag() {
+    return metric("records-lag");
+  }
+
+  /**
+   * Returns the offsets between the start and the consumer's position, or NaN if that is unknown.
+   */
+  public double lead() {
+    return metric("records-lead");
+  }
+
+  /**
+   * A former owner of the partition in this process may still report it, so the highest value
+   * counts.
+   */
+  private double metric(String name) {
+    double highest = Double.NaN;
     try {
       ObjectName all = new ObjectName(BEANS.formatted(partition.partition()));
       for (ObjectName bean : server.queryNames(all, null)) {
         if (isOwn(bean)) {
-          double lag = ((Number) server.getAttribute(bean, "records-lag")).doubleValue();
-          maxLag = lag > maxLag ? lag : maxLag; // unlike Math.max, this ignores NaN
+          double value = ((Number) server.getAttribute(bean, name)).doubleValue();
+          highest = Double.isNaN(highest) || value > highest ? value : highest;
         }
       }
+      return highest;
     } catch (JMException e) {
-      return (long) maxLag; // the partition has just been revoked
+      return Double.NaN; // The partition has just been revoked.
     }
-    return (long) maxLag;
   }
 
   /**

@@ -1,20 +1,18 @@
 package io.picsou.cli.connect.check;
 
 import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.EtcdConnection;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.failover.Probes;
 import io.picsou.rsm.etcd.internal.promotion.Promotion;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
 /** Checks the login and the permissions at the etcd cluster of one side. Changes no key. */
 final class EtcdCheck {
-  private static final Duration TIMEOUT = Duration.ofSeconds(15);
-
   private EtcdCheck() {}
 
   /**
@@ -22,10 +20,12 @@ final class EtcdCheck {
    *
    * @throws RsmException retriable, if the cluster is unreachable
    */
-  static List<Finding> run(ConnectMirror mirror, Side side) throws InterruptedException {
+  static List<Finding> run(ConnectMirror mirror, Side side, EtcdConnection connection)
+      throws InterruptedException {
     boolean source = side.equals(mirror.from());
     List<Finding> findings = new ArrayList<>();
-    try (KvClient etcd = new KvClient(side.etcd().config(), TIMEOUT)) {
+    try {
+      KvClient etcd = connection.client();
       Probes.count(etcd, "reading all keys", "");
       Probes.write(etcd, EtcdConfig.DEFAULT_APPLIED_PREFIX);
       if (source) {

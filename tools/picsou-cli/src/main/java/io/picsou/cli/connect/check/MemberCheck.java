@@ -1,18 +1,16 @@
 package io.picsou.cli.connect.check;
 
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.process.Background;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.failover.Probes;
-import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 
 /** Checks the etcd members of a side. Changes nothing. */
 public final class MemberCheck {
@@ -36,14 +34,26 @@ public final class MemberCheck {
       return;
     }
     EtcdConfig config = side.etcd().config();
+    // A config provider may supply the list, in which case all of its members count as new.
+    List<String> names =
+        endpoints.size() == config.endpoints().size() ? endpoints : config.endpoints();
+    List<Background<Long>> ids =
+        IntStream.range(0, names.size())
+            .mapToObj(
+                i ->
+                    new Background<>(
+                        () -> clusterId(config.member(i), !old.contains(names.get(i)))))
+            .toList();
     Map<Long, String> clusters = new LinkedHashMap<>();
-    for (int i = 0; i < config.endpoints().size(); i++) {
-      // A config provider may supply the list, in which case all of its members count as new.
-      boolean isListed = endpoints.size() == config.endpoints().size();
-      String endpoint = isListed ? endpoints.get(i) : config.endpoints().get(i);
+    for (int i = 0; i < names.size(); i++) {
+      String endpoint = names.get(i);
       boolean isNew = !old.contains(endpoint);
       try {
-        clusters.putIfAbsent(clusterId(config.member(i), isNew), endpoint);
+        clusters.putIfAbsent(
+            ids.get(i)
+                .await(NEW_MEMBER_TIMEOUT.multipliedBy(2))
+                .orElseThrow(() -> RsmException.fatal("no response")),
+            endpoint);
       } catch (RsmException e) {
         if (isNew) {
           throw RsmException.fatal(
@@ -59,35 +69,6 @@ public final class MemberCheck {
           "%s belong to different etcd clusters. Nothing was changed. Correct %s.%s."
               .formatted(
                   String.join(" and ", clusters.values()), side.name(), EtcdConfig.ENDPOINTS));
-    }
-  }
-
-  /**
-   * Returns a side's connection settings, with leading members that do not answer moved to the end.
-   * A command opens many clients, and each would wait for a silent first member.
-   */
-  public static EtcdConfig answeringFirst(Side side) {
-    MirrorEnd end = side.etcd();
-    EtcdConfig config = end.config();
-    List<String> endpoints = new ArrayList<>(Side.items(end.settings().get(EtcdConfig.ENDPOINTS)));
-    int minority = (config.endpoints().size() - 1) / 2;
-    for (int i = 0; i < minority && isDown(config.member(i)); i++) {
-      Collections.rotate(endpoints, -1);
-    }
-    Map<String, String> settings = new HashMap<>(end.settings());
-    settings.put(EtcdConfig.ENDPOINTS, String.join(",", endpoints));
-    return new MirrorEnd(settings, end.names()).config();
-  }
-
-  private static boolean isDown(EtcdConfig member) {
-    try {
-      clusterId(member, /* isNew= */ false);
-      return false;
-    } catch (RsmException e) {
-      return e.retriable();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return false;
     }
   }
 

@@ -3,6 +3,7 @@ package io.picsou.cli.connect.check;
 import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.connect.pair.EtcdConnection;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
@@ -13,15 +14,18 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 
 /** Checks what a link needs of both sides, and changes nothing. Not thread-safe. */
 public final class Preflight {
   private final Map<Side, ConnectCluster> workers;
+  private final Function<Side, EtcdConnection> etcd;
   private final Map<Side, WorkerCheck> checked = new HashMap<>();
   private final Set<Finding> findings = new LinkedHashSet<>();
   private boolean unreachable;
 
-  public Preflight(Map<Side, ConnectCluster> workers) {
+  public Preflight(Map<Side, ConnectCluster> workers, Function<Side, EtcdConnection> etcd) {
+    this.etcd = etcd;
     this.workers = workers;
   }
 
@@ -45,7 +49,7 @@ public final class Preflight {
     mirror.to().gatewayWarning().map(Finding::warning).ifPresent(findings::add);
     for (Side side : List.of(mirror.from(), mirror.to())) {
       attempt(() -> checkConnect(mirror, side));
-      attempt(() -> findings.addAll(EtcdCheck.run(mirror, side)));
+      attempt(() -> findings.addAll(EtcdCheck.run(mirror, side, etcd.apply(side))));
     }
     findings.addAll(new TlsCheck(mirror).run());
     WorkerCheck from = checked.get(mirror.from());

@@ -6,10 +6,11 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.picsou.cli.process.Background;
+import io.picsou.cli.process.ProgressOutput;
 import io.picsou.cli.rest.ConnectClient;
 import io.picsou.cli.rest.ConnectClient.Request;
 import io.picsou.cli.rest.RegisteredConnector;
-import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.cli.rest.RestResponse;
 import io.picsou.cli.rest.RestResponse.Offset;
 import io.picsou.cli.rest.RestSecurity;
@@ -18,13 +19,13 @@ import io.picsou.cli.rest.WorkerAddress;
 import io.picsou.rsm.RsmException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
 
 /** The operations on connectors that the commands need, at the Connect cluster of one side. */
 public final class ConnectCluster {
@@ -44,9 +45,6 @@ public final class ConnectCluster {
   /** Validation does not wait for a rebalance, so an error that lasts is permanent. */
   private static final Duration VALIDATION_TIMEOUT = Duration.ofSeconds(5);
 
-  /** A worker answers {@code GET /} without Kafka and without its leader. */
-  private static final Duration PING_TIMEOUT = Duration.ofSeconds(4);
-
   /** Covers one request that is forwarded to a silent worker, and its repetition. */
   private static final Duration OWNER_TIMEOUT = REQUEST_TIMEOUT.plusSeconds(10);
 
@@ -54,7 +52,7 @@ public final class ConnectCluster {
 
   private final Side side;
   private final RestSecurity defaults;
-  private final Consumer<String> out;
+  private final ProgressOutput out;
   private Transport transport;
   private Duration minRetryTimeout = Duration.ZERO;
   private boolean isNeeded = true;
@@ -62,7 +60,16 @@ public final class ConnectCluster {
   /** Whether a worker has shown that it knows all connectors. */
   private boolean started;
 
-  /** Null until the workers were pinged. */
+  /** The limit for each request with all its repetitions, or null. */
+  private Duration deadline;
+
+  /** Null until {@link #contact} is called. */
+  private FirstContact<WorkerAddress> contact;
+
+  /** The addresses that have failed at first contact, but only with an error of a gateway. */
+  private final Set<WorkerAddress> gateways = ConcurrentHashMap.newKeySet();
+
+  /** Null until the workers have answered or timed out. */
   private Map<WorkerAddress, String> unreachable;
 
   /** Delivers a request to the workers, and repeats it while they are not ready for it. */
@@ -73,14 +80,15 @@ public final class ConnectCluster {
 
   /** Reaches the workers by other means than HTTP. */
   public ConnectCluster(Side side, Transport transport) {
-    this(side, new RestSecurity(null, null, null, null), line -> {});
+    this(side, new RestSecurity(null, null, null, null), ProgressOutput.silent());
+    this.unreachable = Map.of();
     this.transport = transport;
   }
 
   /**
    * @param defaults the credentials of the command line
    */
-  public ConnectCluster(Side side, RestSecurity defaults, Consumer<String> out) {
+  public ConnectCluster(Side side, RestSecurity defaults, ProgressOutput out) {
     this.side = side;
     this.defaults = defaults;
     this.out = out;
@@ -96,8 +104,18 @@ public final class ConnectCluster {
     minRetryTimeout = timeout;
   }
 
+  /**
+   * Limits each request and each change, for work that the command can do without. Null ends that.
+   */
+  public void limitTo(Duration limit) {
+    deadline = limit;
+  }
+
   /** Returns how long the workers may take for a change. */
   public Duration retryTimeout() throws InterruptedException {
+    if (deadline != null) {
+      return deadline;
+    }
     boolean mayRecover = isNeeded && !unreachable().isEmpty() && anyAnswers();
     return Collections.max(
         List.of(minRetryTimeout, mayRecover ? LOST_HOST_TIMEOUT : REBALANCE_TIMEOUT));
@@ -114,6 +132,17 @@ public final class ConnectCluster {
   public Map<String, RegisteredConnector> connectors() throws InterruptedException {
     awaitStartup();
     return get("/connectors?expand=info").connectors(get("/connectors?expand=status"));
+  }
+
+  /**
+   * Takes a worker that lists these connectors to have started. That saves {@link #awaitStartup},
+   * which a rebalance or a silent broker can delay for minutes.
+   */
+  public void expect(Collection<String> names) throws InterruptedException {
+    if (!started) {
+      RestResponse list = send(Request.get("/connectors?expand=info"), retryTimeout());
+      started = list.isSuccess() && list.connectors(list).keySet().containsAll(names);
+    }
   }
 
   /**
@@ -140,9 +169,7 @@ public final class ConnectCluster {
    */
   public Optional<Map<String, String>> validate(String name, Map<String, String> settings)
       throws InterruptedException {
-    ObjectNode named = JSON.<ObjectNode>valueToTree(settings).put("name", name);
-    String path = "/connector-plugins/" + settings.get("connector.class") + "/config/validate";
-    Request request = new Request("PUT", path, named);
+    Request request = validation(name, settings);
     RestResponse response = send(request, VALIDATION_TIMEOUT);
     if (response.status() == RestResponse.NOT_FOUND) {
       return Optional.empty();
@@ -157,17 +184,42 @@ public final class ConnectCluster {
    * with its own plugins, which differ during an upgrade.
    */
   public boolean allAccept(String name, Map<String, String> settings) throws InterruptedException {
-    for (WorkerAddress address : side.addresses()) {
-      ConnectCluster worker =
-          side.addresses().size() == 1
-              ? this
-              : new ConnectCluster(side, overHttp(clientOf(List.of(address))));
-      if (!unreachable().containsKey(address)
-          && !worker.validate(name, settings).map(Map::isEmpty).orElse(false)) {
+    for (ConnectCluster worker : answeringWorkers()) {
+      if (!worker.validate(name, settings).map(Map::isEmpty).orElse(false)) {
         return false;
       }
     }
     return anyAnswers();
+  }
+
+  /**
+   * Whether the plugin of a connector is known to define a setting on each listed worker that
+   * answers.
+   */
+  public boolean allDefine(String name, Map<String, String> settings, String key)
+      throws InterruptedException {
+    for (ConnectCluster worker : answeringWorkers()) {
+      if (!worker.send(validation(name, settings), VALIDATION_TIMEOUT).definesSetting(key)) {
+        return false;
+      }
+    }
+    return anyAnswers();
+  }
+
+  private static Request validation(String name, Map<String, String> settings) {
+    String path = "/connector-plugins/" + settings.get("connector.class") + "/config/validate";
+    return new Request("PUT", path, JSON.<ObjectNode>valueToTree(settings).put("name", name));
+  }
+
+  private List<ConnectCluster> answeringWorkers() throws InterruptedException {
+    if (side.addresses().size() == 1) {
+      return List.of(this);
+    }
+    Set<WorkerAddress> down = unreachable().keySet();
+    return side.addresses().stream()
+        .filter(each -> !down.contains(each))
+        .map(each -> new ConnectCluster(side, overHttp(clientOf(List.of(each)))))
+        .toList();
   }
 
   /** The committed offsets of a connector. */
@@ -175,34 +227,47 @@ public final class ConnectCluster {
     return get(connectorPath(name) + "/offsets").offsets();
   }
 
+  /** Contacts all listed workers, and does not wait for them. */
+  public void contact() {
+    if (contact == null) {
+      contact =
+          new FirstContact<>(
+              side.addresses(),
+              this::ping,
+              FirstContact.SHORT_TIMEOUT,
+              isNeeded ? FirstContact.LONG_TIMEOUT : FirstContact.SHORT_TIMEOUT);
+    }
+  }
+
+  /** A worker lists its connectors without Kafka and without its leader. */
+  private String ping(WorkerAddress worker) throws InterruptedException {
+    try {
+      clientOf(List.of(worker))
+          .retry(
+              Request.get("/connectors"),
+              FirstContact.SHORT_TIMEOUT.minusSeconds(1),
+              response -> false,
+              reason -> {});
+      return "";
+    } catch (UnreachableException e) {
+      if (e.isTemporary()) {
+        gateways.add(worker);
+      }
+      return e.getMessage();
+    }
+  }
+
   /** Returns the listed workers that did not answer at first contact, with the reasons. */
   public Map<WorkerAddress, String> unreachable() throws InterruptedException {
     if (unreachable == null) {
-      Map<WorkerAddress, String> reasons = new HashMap<>();
-      // A single address has no alternative, so it always gets the full timeout.
-      if (side.addresses().size() > 1) {
-        for (WorkerAddress each : side.addresses()) {
-          try {
-            clientOf(List.of(each), PING_TIMEOUT).send(Request.get("/"));
-          } catch (UnreachableException e) {
-            reasons.put(each, e.getMessage());
-          }
-        }
+      contact();
+
+      try (ProgressOutput.Waiting wait = out.beginWait()) {
+        wait.set("the workers of %s to answer".formatted(side.name()));
+        unreachable = contact.failures();
       }
-      unreachable = reasons;
     }
     return unreachable;
-  }
-
-  /** Returns the tasks that are known to have no worker, whatever state they last reported. */
-  public List<Task> lostTasks(RegisteredConnector connector) throws InterruptedException {
-    Set<WorkerAddress> down = unreachable().keySet();
-    return connector.tasks().stream()
-        .filter(
-            task ->
-                task.state().equals("UNASSIGNED")
-                    || down.stream().anyMatch(each -> each.isWorker(task.worker())))
-        .toList();
   }
 
   /**
@@ -256,9 +321,19 @@ public final class ConnectCluster {
     apply("PUT", name, "/resume");
   }
 
-  /** Restarts a connector and its tasks, or only those that have failed. */
-  public void restart(String name, boolean onlyFailed) throws InterruptedException {
-    apply("POST", name, "/restart?includeTasks=true&onlyFailed=" + onlyFailed);
+  /** Restarts the instance and the tasks of a connector that have failed. */
+  public void restartFailed(String name) throws InterruptedException {
+    apply("POST", name, "/restart?includeTasks=true&onlyFailed=true");
+  }
+
+  /** Restarts a connector and its tasks. Returns false if the login may not do that. */
+  public boolean restartIfAllowed(String name) throws InterruptedException {
+    Request request = new Request("POST", connectorPath(name) + "/restart?includeTasks=true", null);
+    RestResponse response = send(request, retryTimeout());
+    if (!response.isForbidden()) {
+      requireSuccess(request, response);
+    }
+    return response.isSuccess();
   }
 
   /** Resets the offsets of a stopped connector. */
@@ -278,11 +353,7 @@ public final class ConnectCluster {
 
   /** A client for some of the side's workers. */
   public ConnectClient clientOf(List<WorkerAddress> addresses) {
-    return clientOf(addresses, REQUEST_TIMEOUT);
-  }
-
-  private ConnectClient clientOf(List<WorkerAddress> addresses, Duration timeout) {
-    return new ConnectClient(addresses, side.restSecurity().orElse(defaults), timeout);
+    return new ConnectClient(addresses, side.restSecurity().orElse(defaults), REQUEST_TIMEOUT);
   }
 
   private void apply(String method, String name, String action) throws InterruptedException {
@@ -332,20 +403,60 @@ public final class ConnectCluster {
 
   private RestResponse send(Request request, Duration limit) throws InterruptedException {
     if (transport == null) {
-      List<WorkerAddress> addresses = new ArrayList<>(side.addresses());
-      Transport all = overHttp(clientOf(addresses));
-      addresses.removeAll(unreachable().keySet());
-      transport =
-          addresses.isEmpty() || unreachable().isEmpty()
-              ? all
-              : preferring(overHttp(clientOf(addresses)), all);
+      transport = chooseWorkers();
     }
+    RestResponse response =
+        deadline == null ? deliver(request, limit) : deliverWithinDeadline(request);
+    if (!anyAnswers()) {
+      // The workers have returned, so the first contact says nothing about them any more.
+      unreachable = Map.of();
+    }
+    return response;
+  }
+
+  private Transport chooseWorkers() throws InterruptedException {
+    List<WorkerAddress> addresses = new ArrayList<>(side.addresses());
+    if (anyAnswers()) {
+      Transport all = overHttp(clientOf(addresses));
+      return addresses.removeAll(unreachable.keySet())
+          ? preferring(overHttp(clientOf(addresses)), all)
+          : all;
+    }
+    // A gateway may still find a worker.
+    addresses.retainAll(gateways);
+    if (addresses.isEmpty() || !isNeeded) {
+      throw noAnswer(String.join("; ", unreachable.values()));
+    }
+    return overHttp(clientOf(addresses));
+  }
+
+  /** Workers whose Kafka cluster is lost accept requests, but do not answer them. */
+  private RestResponse deliverWithinDeadline(Request request) throws InterruptedException {
+    Duration limit = deadline;
+    Background<RestResponse> pending = new Background<>(() -> deliver(request, limit));
+    try {
+      return pending
+          .await(limit)
+          .orElseThrow(
+              () ->
+                  noAnswer(
+                      "%s has not succeeded within %d s".formatted(request, limit.toSeconds())));
+    } finally {
+      pending.cancel();
+    }
+  }
+
+  private RestResponse deliver(Request request, Duration limit) throws InterruptedException {
     try {
       return transport.send(request, limit);
     } catch (UnreachableException e) {
-      throw new RsmException(
-          "no worker of %s answers (%s)".formatted(side.name(), e.getMessage()), true, null);
+      throw noAnswer(e.getMessage());
     }
+  }
+
+  private RsmException noAnswer(String reason) {
+    return new RsmException(
+        "no worker of %s answers (%s)".formatted(side.name(), reason), true, null);
   }
 
   /** Asks silent workers only if the others are gone, because each attempt would wait for them. */
@@ -354,7 +465,7 @@ public final class ConnectCluster {
       try {
         return answering.send(request, limit);
       } catch (UnreachableException e) {
-        if (e.timedOut()) {
+        if (e.isTemporary()) {
           throw e;
         }
         return all.send(request, limit);
@@ -363,15 +474,20 @@ public final class ConnectCluster {
   }
 
   private Transport overHttp(ConnectClient client) {
-    return (request, limit) ->
-        client.retry(
+    return (request, limit) -> {
+      String subject = "the workers of %s: %s".formatted(side.name(), request);
+      try (ProgressOutput.Waiting wait = out.beginWait()) {
+        // The list is polled during longer waits, whose own subject says more.
+        if (!request.path().startsWith("/connectors?")) {
+          wait.set(subject);
+        }
+        return client.retry(
             request,
             limit,
             response -> isTemporary(response) && !hasNoOwner(request, response),
-            reason ->
-                out.accept(
-                    "  waiting for the workers of %s: %s"
-                        .formatted(side.name(), redact(reason, request))));
+            reason -> wait.set(subject + ": " + redact(reason, request)));
+      }
+    };
   }
 
   /** Whether the cluster is rebalancing, or the tasks of a stopped connector still run. */

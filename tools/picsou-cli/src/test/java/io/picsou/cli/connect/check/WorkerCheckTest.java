@@ -11,6 +11,7 @@ import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.process.ProgressOutput;
 import io.picsou.cli.rest.RestSecurity;
 import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.config.RecordSettings;
@@ -48,7 +49,8 @@ class WorkerCheckTest {
     server.start();
     String address = "127.0.0.1:" + server.getAddress().getPort();
     side = new Side("a", Map.of("workers", address, "etcd.endpoints", "a0:1", "topic.sent", "t"));
-    workers = new ConnectCluster(side, new RestSecurity(null, null, null, null), line -> {});
+    workers =
+        new ConnectCluster(side, new RestSecurity(null, null, null, null), ProgressOutput.silent());
   }
 
   @AfterEach
@@ -70,7 +72,7 @@ class WorkerCheckTest {
                   .filter(role -> role.type().contains(installed))
                   .map(role -> Map.of("class", role.type(), "version", pluginVersion))
                   .toList();
-          case "/old/" -> Map.of();
+          case "/old/connectors" -> Map.of();
           case "/old/connector-plugins/io.picsou.connect.sink.PicsouSinkConnector/config/validate" ->
               Map.of(
                   "configs",
@@ -188,7 +190,9 @@ class WorkerCheckTest {
   void oneOldWorkerKeepsTheStandardQuorum() throws InterruptedException {
     String address = side.workers().get(0);
     Side mixed = new Side("a", Map.of("workers", address + "," + address + "/old"));
-    workers = new ConnectCluster(mixed, new RestSecurity(null, null, null, null), line -> {});
+    workers =
+        new ConnectCluster(
+            mixed, new RestSecurity(null, null, null, null), ProgressOutput.silent());
     assertThat(quorum(Map.of())).isNull();
   }
 
@@ -199,7 +203,8 @@ class WorkerCheckTest {
     server.createContext("/down", HttpExchange::close);
     String address = side.workers().get(0);
     Side two = new Side("a", Map.of("workers", address + first + "," + address + second));
-    workers = new ConnectCluster(two, new RestSecurity(null, null, null, null), line -> {});
+    workers =
+        new ConnectCluster(two, new RestSecurity(null, null, null, null), ProgressOutput.silent());
 
     assertThat(workers.retryTimeout()).hasMinutes(minutes);
     workers.retryFor(Duration.ZERO, /* needed= */ false);

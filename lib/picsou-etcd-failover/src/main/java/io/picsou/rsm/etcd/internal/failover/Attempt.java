@@ -7,7 +7,6 @@ import io.picsou.rsm.etcd.internal.planner.Observation;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
-import io.picsou.rsm.etcd.internal.promotion.Ownership;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import java.time.Duration;
 import java.util.List;
@@ -27,12 +26,10 @@ final class Attempt implements AutoCloseable {
   private final CatchUp catchUp;
   private final RoleStore targetStore;
   private final Promoter promoter;
+  private final ConnectorLock lock;
 
   /** This is null until {@link Step.CreateConnectors} has run. */
   private Replication.Link createdLink;
-
-  /** This is null unless this attempt is replacing the pair's connectors or their topics. */
-  private Ownership connectorOwnership;
 
   Attempt(Context context, Request request) {
     this.context = context;
@@ -42,6 +39,7 @@ final class Attempt implements AutoCloseable {
     this.catchUp = context.catchUp();
     this.targetStore = context.observer().store(Side.TARGET);
     this.promoter = new Promoter(context, request);
+    this.lock = new ConnectorLock(context);
   }
 
   Outcome run(Step step) throws InterruptedException {
@@ -56,7 +54,9 @@ final class Attempt implements AutoCloseable {
     } else if (step instanceof Step.AwaitLastWrites) {
       return awaitUnlessOvertaken(catchUp::awaitLastWrites);
     } else if (step instanceof Step.Drain) {
-      awaitUnlessOvertaken(catchUp::drain);
+      if (!observed.forward().areManaged() || lock.tryAcquire(Side.TARGET)) {
+        awaitUnlessOvertaken(catchUp::drain);
+      }
       return Outcome.STALE; // The checkpoint may have moved.
     } else if (step instanceof Step.Fence fence) {
       return promoter.fence(fence, context.observer().reachableSource());
@@ -100,19 +100,24 @@ final class Attempt implements AutoCloseable {
   }
 
   private Outcome removeConnectors() throws InterruptedException {
-    if (request instanceof Request.Replicate && !tryOwnConnectors()) {
-      return Outcome.STALE;
+    if (request instanceof Request.Replicate) {
+      if (!lock.tryAcquire(Side.SOURCE, Side.TARGET)) {
+        return Outcome.STALE;
+      }
+    } else if (!lock.tryAcquire(Side.TARGET)) {
+      // The promotion is complete, and the other command deals with the connectors.
+      return Outcome.DONE;
     }
     replication.removeConnectors();
     return Outcome.DONE;
   }
 
   private Outcome resumeConnectors() throws InterruptedException {
-    if (replication.needsExclusiveAccess() && !tryOwnConnectors()) {
+    if (!lock.tryAcquire(Side.TARGET)) {
       return Outcome.STALE;
     }
     boolean resumed = replication.resumeConnectors(catchUp::position);
-    releaseConnectors();
+    lock.release();
     return Outcome.doneIf(resumed);
   }
 
@@ -123,24 +128,6 @@ final class Attempt implements AutoCloseable {
     }
     catchUp.verifySource();
     return Outcome.DONE;
-  }
-
-  /**
-   * Workers have no transactions, so two commands would remove each other's new connectors. The
-   * second one waits for the first, and returns false.
-   */
-  private boolean tryOwnConnectors() throws InterruptedException {
-    Site target = context.target();
-    connectorOwnership = new Ownership(target.config(), target.checkpointKey());
-    return context.acquireOrAwait(
-        connectorOwnership, targetStore.unchanged(), "changing the role of");
-  }
-
-  private void releaseConnectors() {
-    if (connectorOwnership != null) {
-      connectorOwnership.close();
-      connectorOwnership = null;
-    }
   }
 
   private interface Wait {
@@ -163,6 +150,6 @@ final class Attempt implements AutoCloseable {
   @Override
   public void close() {
     promoter.release();
-    releaseConnectors();
+    lock.release();
   }
 }

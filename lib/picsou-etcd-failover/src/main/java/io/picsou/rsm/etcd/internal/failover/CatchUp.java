@@ -1,5 +1,7 @@
 package io.picsou.rsm.etcd.internal.failover;
 
+import static io.picsou.rsm.etcd.internal.failover.Replication.QUIET_PERIOD;
+
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Result;
@@ -13,9 +15,6 @@ import java.util.Locale;
 
 /** Waits for a target to catch up with its source. Every wait has a timeout. Not thread-safe. */
 final class CatchUp {
-  /** Clients that have not written for this long are considered stopped. */
-  private static final Duration QUIET_PERIOD = Duration.ofSeconds(3);
-
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
   private static final long POLL_MILLIS = 300;
 
@@ -227,7 +226,7 @@ final class CatchUp {
 
   /**
    * Waits until all entries that can still reach the target are applied. The checkpoint must first
-   * stand still for {@link #QUIET_PERIOD}.
+   * stand still for {@link Replication#QUIET_PERIOD}.
    */
   void drain() throws InterruptedException {
     if (replication.beginDrain()) {

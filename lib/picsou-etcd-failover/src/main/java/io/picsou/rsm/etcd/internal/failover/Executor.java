@@ -9,9 +9,11 @@ import io.picsou.rsm.etcd.internal.planner.Planner;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
+import io.picsou.rsm.etcd.internal.promotion.OwnershipLostException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * Fulfills requests: it observes two sites, asks the {@link Planner}, and runs the steps in an
@@ -20,6 +22,8 @@ import java.util.List;
 public final class Executor {
   /** How many times a request is planned while the clusters keep changing. */
   private static final int ATTEMPTS = 20;
+
+  private static final String CHECKING = "check the clusters";
 
   private final Context context;
   private final Observer observer;
@@ -111,11 +115,15 @@ public final class Executor {
         if (!gate.admits(step)) {
           break;
         }
+        context.operator().beginStep(Objects.requireNonNullElse(explanations.step(step), CHECKING));
         if (attempt.run(step) == Outcome.STALE) {
           return Outcome.STALE;
         }
       }
       return Outcome.DONE;
+    } catch (OwnershipLostException e) {
+      context.operator().say("This command has lost its lock, so it checks the clusters again.");
+      return Outcome.STALE;
     }
   }
 
@@ -192,6 +200,7 @@ public final class Executor {
    * Observes the sites, compares their keys if the planner asks for that, and returns its steps.
    */
   private List<Step> plan(Request request, boolean drained) throws InterruptedException {
+    context.operator().beginStep(CHECKING);
     Observation observed = observer.observe(request, drained);
     Plan plan = Planner.plan(observed, request);
     if (!plan.steps().isEmpty() && plan.steps().get(0) instanceof Step.Compare compare) {

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** Looks for signs that a cluster which may be lost is still there. It sends it no credentials. */
 public final class Liveness {
@@ -48,7 +49,15 @@ public final class Liveness {
 
   /** Returns whether any of the addresses, each {@code HOST:PORT}, accepts a connection. */
   public static boolean acceptsConnections(List<String> addresses) {
-    return addresses.stream().anyMatch(Liveness::acceptsConnection);
+    List<CompletableFuture<Boolean>> attempts =
+        addresses.stream()
+            .map(
+                address ->
+                    CompletableFuture.supplyAsync(
+                        () -> acceptsConnection(address),
+                        job -> new Thread(job, "probe-" + address).start()))
+            .toList();
+    return attempts.stream().anyMatch(CompletableFuture::join);
   }
 
   private static boolean acceptsConnection(String address) {

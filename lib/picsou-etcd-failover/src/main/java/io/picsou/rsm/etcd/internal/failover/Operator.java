@@ -15,6 +15,13 @@ public interface Operator {
   /** Prints one line. */
   void say(String line);
 
+  /**
+   * Names the work that follows, in case that it takes long.
+   *
+   * @param step an infinitive without "to", such as "check the clusters"
+   */
+  default void beginStep(String step) {}
+
   /** Asks for confirmation. Without a terminal the answer is yes. */
   default boolean confirm(String question) {
     return true;

@@ -6,6 +6,7 @@ import io.picsou.rsm.etcd.internal.planner.Connectors;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
+import java.time.Duration;
 import java.util.List;
 
 /**
@@ -30,6 +31,9 @@ import java.util.List;
  * {@link Connectors#UNMANAGED}, so the planner plans no connector steps.
  */
 public interface Replication {
+  /** Clients that have not written for this long are considered stopped. */
+  Duration QUIET_PERIOD = Duration.ofSeconds(3);
+
   /**
    * A link whose connectors were just registered.
    *
@@ -45,6 +49,12 @@ public interface Replication {
 
     /** Whether a source would read every later revision, and not skip to a snapshot. */
     boolean canReplayAfter(long revision) throws InterruptedException;
+  }
+
+  /** The exclusive right to change a pair's connectors, which ends if a command is suspended. */
+  interface Lock {
+    /** Throws if the right has ended. The executor then plans the request again. */
+    void requireHeld() throws InterruptedException;
   }
 
   /** Reads the sequence number of the last applied entry from the target's checkpoint. */
@@ -70,12 +80,11 @@ public interface Replication {
   default void describeChanges() throws InterruptedException {}
 
   /**
-   * Returns whether {@link #resumeConnectors} would change several connectors in an order that no
-   * other command may disturb, in the plan that was checked last.
+   * Announces that this command has got the exclusive right to change the pair's connectors.
+   *
+   * @param lock must be checked before each change
    */
-  default boolean needsExclusiveAccess() {
-    return false;
-  }
+  default void onLocked(Lock lock) {}
 
   /** Throws if the workers would reject the connectors that read from the given side. */
   default void validate(Side sourceSide) throws InterruptedException {}
@@ -126,8 +135,8 @@ public interface Replication {
   default void requireRunning() throws InterruptedException {}
 
   /**
-   * Starts whatever is needed to deliver the entries in transit. Returns false if no more entries
-   * can arrive.
+   * Starts whatever is needed to deliver the entries in transit. Returns false if the target is
+   * known to receive no new writes.
    */
   default boolean beginDrain() throws InterruptedException {
     return true;

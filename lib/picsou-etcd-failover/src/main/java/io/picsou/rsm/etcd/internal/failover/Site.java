@@ -90,6 +90,11 @@ public record Site(
     return new SinkKeys(prefix, sinkCheckpoint.toStringUtf8().substring(prefix.length()));
   }
 
+  /** Reads the revision at which the checkpoint was last written, or 0 if there is none. */
+  public long checkpointWrittenAt() throws InterruptedException {
+    return etcd.get("reading the checkpoint", checkpointKey, 0).getModRevision();
+  }
+
   ReservedKeys reserved() {
     return ReservedKeys.of(config.appliedPrefix());
   }

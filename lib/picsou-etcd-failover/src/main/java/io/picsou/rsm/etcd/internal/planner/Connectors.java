@@ -26,7 +26,8 @@ public record Connectors(
   /**
    * What is known about the topics of a link.
    *
-   * @param received the last entry in the target's topic, or 0
+   * @param received the last entry in the target's topic, or 0 if that is unknown or left to a
+   *     drain
    * @param sourceRevision the highest revision of the source in either topic, or 0
    * @param failsOnRestore whether the source connector has, or is presumed to have, {@code
    *     etcd.on.restore=fail}
@@ -50,6 +51,10 @@ public record Connectors(
     NONE,
     ONE,
     BOTH
+  }
+
+  public Connectors withBacklog(Backlog known) {
+    return new Connectors(atSource, atTarget, link, baseRevision, replacing, known, problem);
   }
 
   public boolean areManaged() {

@@ -29,4 +29,19 @@ public final class Planner {
         ? new ReplicationPlanner(observed, replicate).plan()
         : new PromotionPlanner(observed).withSource();
   }
+
+  /** Returns whether a promotion without the source would drain the link of these connectors. */
+  public static boolean drains(ClusterState source, ClusterState target, Connectors forward) {
+    Observation observed =
+        new Observation(
+            source,
+            target,
+            forward,
+            Connectors.UNMANAGED,
+            /* differences= */ null,
+            /* drained= */ false,
+            /* upstreamIsLive= */ false,
+            "");
+    return new PromotionPlanner(observed).canDrain();
+  }
 }

@@ -203,7 +203,7 @@ final class PromotionPlanner {
   }
 
   /** Returns whether the entries in transit continue the target's copy, or can fill it again. */
-  private boolean canDrain() {
+  boolean canDrain() {
     if (!connectors.areManaged()) {
       return target.checkpoint() != null;
     }

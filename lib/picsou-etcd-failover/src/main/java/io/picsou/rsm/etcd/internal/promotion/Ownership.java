@@ -32,6 +32,7 @@ public final class Ownership implements AutoCloseable {
   private final ByteString key;
   private final KvClient etcd;
   private LeaderLease renewal;
+  private long acquiredAt = -1;
 
   /** This is null until {@link #tryAcquire} has succeeded. */
   private List<Compare> conditions;
@@ -75,7 +76,8 @@ public final class Ownership implements AutoCloseable {
       return false;
     }
     List<Compare> all = new ArrayList<>(premises);
-    all.add(Requests.writtenAt(key, owner.getModRevision()));
+    acquiredAt = owner.getModRevision();
+    all.add(Requests.writtenAt(key, acquiredAt));
     conditions = List.copyOf(all);
     return true;
   }
@@ -95,6 +97,17 @@ public final class Ownership implements AutoCloseable {
   /** Returns whether any command is the owner. */
   public boolean isTaken() throws InterruptedException {
     return readOwner().getVersion() > 0;
+  }
+
+  /**
+   * Checks the ownership before a change outside etcd, which cannot be made conditional.
+   *
+   * @throws OwnershipLostException if this command is no longer the owner
+   */
+  public void requireHeld() throws InterruptedException {
+    if (readOwner().getModRevision() != acquiredAt) {
+      throw new OwnershipLostException();
+    }
   }
 
   private KeyValue readOwner() throws InterruptedException {

@@ -3,7 +3,8 @@ package io.picsou.rsm.etcd.internal.readiness;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,7 +28,8 @@ public final class PeriodicRequest implements AutoCloseable {
 
   private final KvClient etcd;
   private final String consequence;
-  private final CountDownLatch closed = new CountDownLatch(1);
+  private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
+  private volatile boolean closed;
   private boolean refused;
 
   private PeriodicRequest(EtcdConfig config, String consequence) {
@@ -49,13 +51,18 @@ public final class PeriodicRequest implements AutoCloseable {
     return request;
   }
 
+  /** Runs the job once more, without waiting for the next second. */
+  public void runSoon() {
+    wakeUps.offer(true);
+  }
+
   private void repeat(Job job) {
     try {
-      long pauseMillis = 0;
-      while (!closed.await(pauseMillis, TimeUnit.MILLISECONDS)) {
+      while (!closed) {
         attempt(job);
-        pauseMillis =
+        long pauseMillis =
             (refused ? REFUSED_MILLIS : PERIOD_MILLIS) - System.currentTimeMillis() % PERIOD_MILLIS;
+        wakeUps.poll(pauseMillis, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -70,7 +77,7 @@ public final class PeriodicRequest implements AutoCloseable {
     } catch (RuntimeException e) {
       // Replication itself reports an outage.
       refused = !(e instanceof RsmException failure && failure.retriable());
-      if (refused && !wasRefused && closed.getCount() > 0) {
+      if (refused && !wasRefused && !closed) {
         LOG.warn("{}. {}", e.getMessage(), consequence);
       }
     }
@@ -78,7 +85,8 @@ public final class PeriodicRequest implements AutoCloseable {
 
   @Override
   public void close() {
-    closed.countDown();
+    closed = true;
+    runSoon();
     etcd.close();
   }
 }

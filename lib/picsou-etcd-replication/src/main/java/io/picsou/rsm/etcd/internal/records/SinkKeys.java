@@ -105,6 +105,16 @@ public record SinkKeys(String prefix, String log) {
     return key("intact/" + replica + "/");
   }
 
+  /** Returns the key by which a command asks the sink where its partitions end. */
+  public ByteString drainRequest() {
+    return key("drain/");
+  }
+
+  /** Returns the key that holds the {@link DrainReport} of a partition. */
+  public ByteString drainReport(int partition) {
+    return key("drained/" + partition + "/");
+  }
+
   /** Returns the key that holds the {@link RoleRecord}. */
   public ByteString role() {
     return key("role/");

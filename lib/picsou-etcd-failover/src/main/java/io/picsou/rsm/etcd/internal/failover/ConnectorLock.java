@@ -1,0 +1,60 @@
+package io.picsou.rsm.etcd.internal.failover;
+
+import io.picsou.rsm.etcd.internal.planner.Step.Side;
+import io.picsou.rsm.etcd.internal.promotion.Ownership;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.stream.Stream;
+
+/**
+ * Lets one command at a time change a pair's connectors, because workers have no transactions. A
+ * link is locked in its target. A new copy removes the links of both directions, so it locks both
+ * clusters. Not thread-safe.
+ */
+final class ConnectorLock implements Replication.Lock {
+  private final Context context;
+  private final Map<Side, Ownership> held = new EnumMap<>(Side.class);
+
+  ConnectorLock(Context context) {
+    this.context = context;
+  }
+
+  /**
+   * Locks the links into the given sides. It returns false if a role has changed since it was
+   * observed, or after it has waited for another command. The lock must then be released.
+   */
+  boolean tryAcquire(Side... sides) throws InterruptedException {
+    // Commands of opposite directions must use the same order, or they would wait for each other.
+    for (Side side :
+        Stream.of(sides).sorted(Comparator.comparing(each -> site(each).name())).toList()) {
+      if (held.containsKey(side)) {
+        continue;
+      }
+      Ownership ownership = new Ownership(site(side).config(), site(side).checkpointKey());
+      held.put(side, ownership);
+      if (!context.acquireOrAwait(
+          ownership, context.observer().store(side).unchanged(), "changing the role of")) {
+        return false;
+      }
+    }
+    context.replication().onLocked(this);
+    return true;
+  }
+
+  private Site site(Side side) {
+    return side == Side.SOURCE ? context.source() : context.target();
+  }
+
+  @Override
+  public void requireHeld() throws InterruptedException {
+    for (Ownership each : held.values()) {
+      each.requireHeld();
+    }
+  }
+
+  void release() {
+    held.values().forEach(Ownership::close);
+    held.clear();
+  }
+}

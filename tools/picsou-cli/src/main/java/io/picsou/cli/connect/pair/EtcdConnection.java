@@ -1,0 +1,137 @@
+package io.picsou.cli.connect.pair;
+
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
+import io.picsou.cli.process.ProgressOutput;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdCaller;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.failover.Probes;
+import io.picsou.rsm.etcd.mirror.MirrorEnd;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * A command's connection to the etcd cluster of one side. It begins with a member that answers. If
+ * none does, each request fails at once, so the command waits for the cluster only one time. Not
+ * thread-safe.
+ */
+public final class EtcdConnection implements EtcdCaller, AutoCloseable {
+  private final Side side;
+  private final ProgressOutput out;
+  private final List<KvClient> members = new ArrayList<>();
+  private final FirstContact<KvClient> contact;
+
+  /** These are null until the members have answered or timed out. */
+  private EtcdConfig config;
+
+  private KvClient client;
+
+  /** Why no member has answered, or null. */
+  private String outage;
+
+  /**
+   * Contacts all members, and does not wait for them.
+   *
+   * @param isLost whether the operator has declared the side lost, so that it gets no extra time
+   */
+  public EtcdConnection(Side side, boolean isLost, ProgressOutput out) {
+    this.side = side;
+    this.out = out;
+    EtcdConfig listed = side.etcd().config();
+    Duration timeout = isLost ? FirstContact.SHORT_TIMEOUT : FirstContact.LONG_TIMEOUT;
+    for (int i = 0; i < listed.endpoints().size(); i++) {
+      members.add(new KvClient(listed.member(i), timeout));
+    }
+    // The clients time out first, because they know the reason.
+    contact =
+        new FirstContact<>(
+            members, EtcdConnection::probe, FirstContact.SHORT_TIMEOUT, timeout.plusSeconds(1));
+  }
+
+  /** A refusal is an answer too. The command's own requests will report it. */
+  private static String probe(KvClient member) throws InterruptedException {
+    try (member) {
+      Probes.clusterId(member);
+      return "";
+    } catch (RsmException e) {
+      return e.retriable() ? Objects.requireNonNullElse(e.getCause(), e).getMessage() : "";
+    }
+  }
+
+  /**
+   * Returns the side's settings, with a member that answers in the first place. A command opens
+   * many clients, and each would otherwise wait for a silent one.
+   */
+  public EtcdConfig config() throws InterruptedException {
+    if (config == null) {
+      MirrorEnd end = side.etcd();
+      List<String> endpoints =
+          new ArrayList<>(Side.items(end.settings().get(EtcdConfig.ENDPOINTS)));
+      try (ProgressOutput.Waiting wait = out.beginWait()) {
+        wait.set("etcd of %s to answer".formatted(side.name()));
+        Optional<KvClient> answering = contact.firstAnswering();
+        if (answering.isPresent()) {
+          Collections.rotate(endpoints, -members.indexOf(answering.get()));
+        } else {
+          outage = contact.failures().get(members.get(0));
+        }
+      }
+      Map<String, String> settings = new HashMap<>(end.settings());
+      settings.put(EtcdConfig.ENDPOINTS, String.join(",", endpoints));
+      config = new MirrorEnd(settings, end.names()).config();
+      client = new KvClient(config, FirstContact.LONG_TIMEOUT);
+    }
+    return config;
+  }
+
+  /**
+   * Returns the client, which the caller must not close.
+   *
+   * @throws RsmException retriable, if no member has answered
+   */
+  public KvClient client() throws InterruptedException {
+    config();
+    if (outage != null) {
+      throw new RsmException(outage, true, null);
+    }
+    return client;
+  }
+
+  @Override
+  public TxnResponse call(String what, TxnRequest request) throws InterruptedException {
+    return client().call(what, request);
+  }
+
+  @Override
+  public RangeResponse range(String what, RangeRequest request) throws InterruptedException {
+    return client().range(what, request);
+  }
+
+  @Override
+  public boolean repeated() {
+    return client != null && client.repeated();
+  }
+
+  @Override
+  public void close() {
+    members.forEach(KvClient::close);
+    if (client != null) {
+      client.close();
+    }
+  }
+
+  @Override
+  public String toString() {
+    return side.etcd().addresses().toString();
+  }
+}

@@ -1,0 +1,85 @@
+package io.picsou.cli.connect.planner;
+
+import io.picsou.cli.connect.pair.ConnectorRole;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+
+/** The state that a command wants some connectors of a link to reach. Immutable. */
+public sealed interface Goal {
+  /** Returns the connectors that must be observed. */
+  Collection<ConnectorRole> roles();
+
+  /** No connector is missing for which an interrupted command has left a backup. */
+  record Restored(List<ConnectorRole> roles) implements Goal {}
+
+  /** The connectors have no tasks. They are stopped in this order, and keep their offsets. */
+  record Stopped(List<ConnectorRole> roles) implements Goal {}
+
+  /** The connectors, which must be stopped, are deleted in this order. */
+  record Removed(List<ConnectorRole> roles) implements Goal {}
+
+  /** The connectors have the given settings, and none is left stopped or failed. */
+  record Running(Map<ConnectorRole, Map<String, String>> settings, Move move) implements Goal {
+    /** Returns the goal for one connector, which moves its tasks only if none is left. */
+    public static Running of(ConnectorRole role, Map<String, String> settings) {
+      return new Running(Map.of(role, settings), Move.IF_ALL_ARE_LOST);
+    }
+
+    @Override
+    public List<ConnectorRole> roles() {
+      return settings.keySet().stream().sorted().toList();
+    }
+  }
+
+  /**
+   * When to replace all tasks of a connector. Connect delays the tasks of a lost worker by {@code
+   * scheduled.rebalance.max.delay.ms}, but assigns new ones immediately.
+   */
+  enum Move {
+    /** The status may be wrong, as for a worker that has returned without its tasks. */
+    ALWAYS,
+    IF_ANY_IS_LOST,
+    IF_HALF_ARE_LOST,
+    IF_ALL_ARE_LOST
+  }
+
+  /**
+   * All tasks run, and each replica can write to its partition. One replica is enough for the first
+   * copy, but a link stalls later if the others cannot write.
+   *
+   * @param after the entry after which the topics begin
+   * @param restartedAt when this command restarted tasks, or null if it has not
+   */
+  record Healthy(long after, Duration restartedAt, Duration timeout) implements Goal {
+    @Override
+    public List<ConnectorRole> roles() {
+      return List.of(ConnectorRole.values());
+    }
+  }
+
+  /** The standby's side has received an entry, with no pause longer than the timeout. */
+  record Delivered(long sequence, Duration timeout) implements Goal {
+    @Override
+    public List<ConnectorRole> roles() {
+      return List.of(ConnectorRole.PICSOU_SOURCE);
+    }
+  }
+
+  /**
+   * The standby has applied all entries in its topic. The receivers may be left stopped.
+   *
+   * @param sinkSettings the settings that the sink gets if it needs a repair
+   * @param expected the last entry in the primary's topic, or 0. The link gets time to deliver it
+   * @param isFinal whether the receivers are stopped first, so that no entry can follow
+   * @param timeout the longest time to wait without progress
+   */
+  record Drained(Map<String, String> sinkSettings, long expected, boolean isFinal, Duration timeout)
+      implements Goal {
+    @Override
+    public List<ConnectorRole> roles() {
+      return List.of(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SINK);
+    }
+  }
+}

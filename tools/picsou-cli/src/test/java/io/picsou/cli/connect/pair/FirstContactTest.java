@@ -1,0 +1,44 @@
+package io.picsou.cli.connect.pair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+
+class FirstContactTest {
+  private static final Duration LONG = Duration.ofMinutes(1);
+
+  @Test
+  void silentAddressesDoNotHideOneThatAnswers() throws InterruptedException {
+    CountDownLatch allAsked = new CountDownLatch(3);
+    CountDownLatch end = new CountDownLatch(1);
+    FirstContact.Probe<String> probe =
+        address -> {
+          allAsked.countDown();
+          (address.equals("up") ? allAsked : end).await();
+          return "";
+        };
+    try {
+      FirstContact<String> contact =
+          new FirstContact<>(List.of("one", "two", "up"), probe, Duration.ZERO, LONG);
+
+      assertThat(contact.firstAnswering()).contains("up");
+      assertThat(contact.failures())
+          .isEqualTo(Map.of("one", "one: no response", "two", "two: no response"));
+    } finally {
+      end.countDown();
+    }
+  }
+
+  @Test
+  void keepsTheReasonOfEachFailure() throws InterruptedException {
+    FirstContact<String> contact =
+        new FirstContact<>(List.of("a", "b"), address -> "refused by " + address, LONG, LONG);
+
+    assertThat(contact.firstAnswering()).isEmpty();
+    assertThat(contact.failures().values()).containsExactly("refused by a", "refused by b");
+  }
+}
