@@ -28,6 +28,18 @@ class ArchitectureTest {
         .check(COMMAND);
   }
 
+  @Test
+  void theConnectorPlannerIsPure() {
+    noClasses()
+        .that()
+        .resideInAPackage("..cli.connect.planner")
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(
+            ".*\\.(System|Thread|Instant|Random|Time|ProgressOutput|ConnectCluster|ConnectClient|DrainRequest)")
+        .check(COMMAND);
+  }
+
   /** {@code ConnectCluster} builds the bodies of requests. */
   @Test
   void onlyTheRestClientReadsJsonTrees() {

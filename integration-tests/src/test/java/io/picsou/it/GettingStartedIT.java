@@ -72,7 +72,8 @@ class GettingStartedIT {
             + " exec ./picsou demo --etcd --kafka-libs "
             + quote(TestFiles.newestKafkaLibs());
     try (Terminal demo = new Terminal("newest", script)) {
-      assertThat(demo.awaitExit(0)).contains("The longest pause was", "OK: B is the primary");
+      assertThat(demo.awaitExit(0))
+          .contains("The longest pause was", "Clients had to wait", "OK: B is the primary");
     }
     assertThat(HOME.resolve("tmp")).isEmptyDirectory();
   }

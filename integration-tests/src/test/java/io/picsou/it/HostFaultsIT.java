@@ -47,7 +47,9 @@ class HostFaultsIT {
   private static final Set<Server> HOST = EnumSet.allOf(Server.class);
   private static final Set<Server> WORKER = EnumSet.of(Server.WORKER);
 
-  /** After this pause, the operator restarts the tasks, as docs/operations.md describes. */
+  /**
+   * After this pause, the copy has stalled. That fails the test, unless the status predicted it.
+   */
   private static final Duration OPERATOR_DELAY = Duration.ofSeconds(40);
 
   /** The first numbers of {@link Random} are alike for small seeds. */
@@ -62,6 +64,9 @@ class HostFaultsIT {
 
   /** A host that the current fault spares. */
   private int healthy;
+
+  /** Whether the status said before the current fault that it would stop the copy. */
+  private boolean isStallPredicted;
 
   private interface Scenario {
     void run() throws Exception;
@@ -164,9 +169,11 @@ class HostFaultsIT {
       Thread.sleep(random.nextInt(12_000));
       site.recover(host, which, fault);
       awaitCopy("the recovery");
+      // A worker that has returned may have no tasks yet, which the next status could not detect.
+      if (which.contains(Server.WORKER)) {
+        restartTasks();
+      }
     }
-    // With Connect's default delay, a worker that has returned has no tasks yet.
-    restartTasks();
   }
 
   private void wakeTasksBesideTheirSuccessors() throws Exception {
@@ -204,7 +211,8 @@ class HostFaultsIT {
     if (siteIsPrimary) {
       connect("failover", "remote", "--rescue-dir=" + WORK);
     } else {
-      connect("failover", "site", "--lost", "--rescue-dir=" + WORK);
+      assertThat(connect("failover", "site", "--lost", "--rescue-dir=" + WORK))
+          .contains("site has applied everything");
     }
     siteIsPrimary = !siteIsPrimary;
     client.assertHasAll(primary());
@@ -250,6 +258,15 @@ class HostFaultsIT {
   }
 
   private void fail(int host, Set<Server> which, Fault fault) throws Exception {
+    isStallPredicted =
+        which.contains(Server.WORKER)
+            && execute("status")
+                .output()
+                .lines()
+                .anyMatch(
+                    line ->
+                        line.contains("worker " + site.workerId(host) + " ")
+                            && line.contains("Its loss stops the copy"));
     healthy = (host + 1) % HOSTS;
     client.useMember(healthy);
     say(
@@ -263,9 +280,15 @@ class HostFaultsIT {
     try {
       client.awaitReplicationTo(standby(), OPERATOR_DELAY);
     } catch (ConditionTimeoutException e) {
-      say("The copy stands still, so the operator restarts the tasks");
+      assertThat(isStallPredicted)
+          .as(
+              "seed %d: the status predicted the stall after %s%n%s",
+              SEED, event, execute("status").output())
+          .isTrue();
+      say("The copy stands still as predicted, so the operator restarts the tasks");
       restartTasks();
     }
+    isStallPredicted = false;
     say(
         "Pause after %s: %d ms"
             .formatted(event, Duration.ofNanos(System.nanoTime() - start).toMillis()));
@@ -301,8 +324,17 @@ class HostFaultsIT {
     return siteIsPrimary ? connect("start", "site", "remote") : connect("start", "remote", "site");
   }
 
-  /** Runs {@code picsou connect}, which must succeed, and prints its output with the time. */
+  /** Runs {@code picsou connect}, which must succeed. */
   private String connect(String command, String... arguments) {
+    Run run = execute(command, arguments);
+    assertThat(run.exitCode()).as("seed %d: %s%n%s", SEED, command, run.output()).isZero();
+    return run.output();
+  }
+
+  private record Run(int exitCode, String output) {}
+
+  /** Runs {@code picsou connect}, and prints its output with the time. */
+  private Run execute(String command, String... arguments) {
     List<String> all = new ArrayList<>(List.of("connect", command, pair.toString()));
     all.addAll(List.of(arguments));
     say("picsou connect " + command);
@@ -319,8 +351,7 @@ class HostFaultsIT {
     PrintWriter writer = new PrintWriter(output, true);
     int exitCode =
         Picsou.commandLine().setOut(writer).setErr(writer).execute(all.toArray(String[]::new));
-    assertThat(exitCode).as("seed %d: %s%n%s", SEED, all, output).isZero();
-    return output.toString();
+    return new Run(exitCode, output.toString());
   }
 
   private static void say(String line) {

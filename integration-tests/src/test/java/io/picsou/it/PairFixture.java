@@ -17,9 +17,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * The servers of the recommended setup: two etcd clusters of one member, a broker, and a worker
- * with exactly-once support and the built plugins. The pair replicates the keys under {@link
- * #PREFIX}.
+ * The servers of a small pair: two etcd clusters of one member, a broker, and a worker with
+ * exactly-once support and the built plugins. The pair replicates the keys under {@link #PREFIX}.
  */
 final class PairFixture implements AutoCloseable {
   static final String PREFIX = "app/";
@@ -94,9 +93,16 @@ final class PairFixture implements AutoCloseable {
 
   /** Runs {@code picsou connect}, checks its exit code, and returns its output. */
   String connect(int exitCode, String command, String... arguments) {
-    List<String> all = new ArrayList<>(List.of("connect", command, pairFile().toString()));
+    return connect(pairFile(), exitCode, command, arguments);
+  }
+
+  /** Does the same for any pair file. Rescue files are written beside it. */
+  static String connect(Path file, int exitCode, String command, String... arguments) {
+    List<String> all = new ArrayList<>(List.of("connect", command, file.toString()));
     all.addAll(List.of(arguments));
-    all.add("--rescue-dir=" + directory);
+    if (command.equals("start") || command.equals("failover")) {
+      all.add("--rescue-dir=" + file.getParent());
+    }
     StringWriter output = new StringWriter();
     PrintWriter writer = new PrintWriter(output, true);
     int actual =

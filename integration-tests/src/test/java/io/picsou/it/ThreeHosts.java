@@ -76,20 +76,11 @@ final class ThreeHosts implements AutoCloseable {
   ThreeHosts(Path directory, KafkaJvm jvm, Path plugins, Map<String, String> overrides) {
     brokers = new KafkaBrokers(directory, hosts("broker"), jvm.withHeap("320m"));
     Map<String, String> settings = new HashMap<>(overrides);
-    settings.put("bootstrap.servers", brokers.bootstrap());
-    settings.put("group.id", "site");
-    settings.put("plugin.path", plugins.toString());
-    settings.put("plugin.discovery", "service_load");
-    settings.put("key.converter", "org.apache.kafka.connect.json.JsonConverter");
-    settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
-    for (String store : List.of("config", "offset", "status")) {
-      settings.put(store + ".storage.topic", store);
-    }
+    settings.putAll(requiredSettings(brokers.bootstrap(), plugins));
     // With the defaults, a silent broker can block changes of connectors for minutes.
     settings.put("metadata.max.age.ms", "5000");
     settings.put("request.timeout.ms", "10000");
-    settings.put("offset.storage.partitions", "3");
-    settings.put("status.storage.partitions", "3");
+
     workers = new ConnectWorkers(directory, hosts("worker"), jvm.withHeap("384m"), settings);
     RestSecurity none = new RestSecurity(null, null, null, null);
     clients =
@@ -102,7 +93,24 @@ final class ThreeHosts implements AutoCloseable {
     servers.register(workers::close);
   }
 
-  private static List<Host> hosts(String kind) {
+  /** Returns the settings that any worker needs, with small internal topics. */
+  static Map<String, String> requiredSettings(String bootstrap, Path plugins) {
+    Map<String, String> settings = new HashMap<>();
+    settings.put("bootstrap.servers", bootstrap);
+    settings.put("group.id", "site");
+    settings.put("plugin.path", plugins.toString());
+    settings.put("plugin.discovery", "service_load");
+    settings.put("key.converter", "org.apache.kafka.connect.json.JsonConverter");
+    settings.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
+    for (String store : List.of("config", "offset", "status")) {
+      settings.put(store + ".storage.topic", store);
+    }
+    settings.put("offset.storage.partitions", "3");
+    settings.put("status.storage.partitions", "3");
+    return settings;
+  }
+
+  static List<Host> hosts(String kind) {
     return IntStream.range(0, HOSTS).mapToObj(host -> Host.loopback(kind + host)).toList();
   }
 
