@@ -57,7 +57,7 @@ record ConnectorDrain(
     }
     if (!found.containsKey(PICSOU_SINK)) {
       workers.say(
-          "The topic at %s is skipped, because no worker there reports a sender."
+          "The topic at %s is skipped, because its workers do not answer or have no sender."
               .formatted(link.from().name()));
       return startsSink;
     }

@@ -3,6 +3,7 @@ package io.picsou.cli.connect;
 import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.EtcdConnection;
+import io.picsou.cli.connect.pair.FirstContact;
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.connect.planner.Goal;
@@ -43,6 +44,7 @@ final class PairSession implements Operator, AutoCloseable {
   private final Side lost;
   private final Map<Side, EtcdConnection> clusters = new HashMap<>();
   private final Map<Side, String> outages = new HashMap<>();
+  private final FirstContact etcdContact = new FirstContact();
   private final LogNames logNames = new LogNames(this);
   private final DrainRequests drainRequests = new DrainRequests(this, Time.SYSTEM);
   private Promotion promotion = new Promotion(Set.of());
@@ -73,7 +75,8 @@ final class PairSession implements Operator, AutoCloseable {
    * Contacts the workers and the etcd members of both sides at once, and does not wait for them.
    */
   void contactAll() {
-    pair.sides().forEach(side -> workers.at(side).contact());
+    FirstContact round = new FirstContact();
+    pair.sides().forEach(side -> workers.at(side).contact(round));
     for (Side side : pair.sides()) {
       try {
         etcd(side);
@@ -153,7 +156,8 @@ final class PairSession implements Operator, AutoCloseable {
   }
 
   private EtcdConnection etcd(Side side) {
-    return clusters.computeIfAbsent(side, each -> new EtcdConnection(each, isLost(each), out));
+    return clusters.computeIfAbsent(
+        side, each -> new EtcdConnection(each, isLost(each), etcdContact, out));
   }
 
   /**

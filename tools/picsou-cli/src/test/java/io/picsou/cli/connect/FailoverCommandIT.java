@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -121,14 +122,21 @@ class FailoverCommandIT {
   }
 
   @Test
-  void aSecondCommandLeavesTheNewConnectorsOfTheFirstAlone() throws Exception {
+  void aSecondCommandLeavesTheNewConnectorsOfTheFirstAlone() {
+    assertThat(duringRegistration(() -> operator.connect(1, "start", "a", "b", "--give-up=1")))
+        .contains("still changing")
+        .doesNotContain("removed");
+  }
+
+  /** Runs a command while a start from a to b registers its connectors, and returns its output. */
+  private String duringRegistration(Supplier<String> second) {
     List<String> outputs = new ArrayList<>();
     StringWriter output =
         new StringWriter() {
           @Override
           public void flush() {
             if (outputs.isEmpty() && toString().contains("registered")) {
-              outputs.add(operator.connect(1, "start", "a", "b", "--give-up=1"));
+              outputs.add(second.get());
             }
           }
         };
@@ -137,9 +145,14 @@ class FailoverCommandIT {
             .setOut(new PrintWriter(output, true))
             .execute("connect", "start", pair.toString(), "a", "b");
     assertThat(exitCode).as("%s", output).isZero();
-    assertThat(outputs)
-        .singleElement()
-        .asString()
+    return outputs.get(0);
+  }
+
+  @Test
+  void aCommandOfTheOtherDirectionWaitsToo() {
+    assertThat(
+            duringRegistration(
+                () -> operator.connect(1, "start", "b", "a", "--replace", "--give-up=1")))
         .contains("still changing")
         .doesNotContain("removed");
   }

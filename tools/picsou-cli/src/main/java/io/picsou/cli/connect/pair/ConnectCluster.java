@@ -64,7 +64,7 @@ public final class ConnectCluster {
   private Duration deadline;
 
   /** Null until {@link #contact} is called. */
-  private FirstContact<WorkerAddress> contact;
+  private FirstContact.Answers<WorkerAddress> contact;
 
   /** The addresses that have failed at first contact, but only with an error of a gateway. */
   private final Set<WorkerAddress> gateways = ConcurrentHashMap.newKeySet();
@@ -228,14 +228,9 @@ public final class ConnectCluster {
   }
 
   /** Contacts all listed workers, and does not wait for them. */
-  public void contact() {
+  public void contact(FirstContact round) {
     if (contact == null) {
-      contact =
-          new FirstContact<>(
-              side.addresses(),
-              this::ping,
-              FirstContact.SHORT_TIMEOUT,
-              isNeeded ? FirstContact.LONG_TIMEOUT : FirstContact.SHORT_TIMEOUT);
+      contact = round.ask(side.addresses(), this::ping, isNeeded);
     }
   }
 
@@ -260,7 +255,7 @@ public final class ConnectCluster {
   /** Returns the listed workers that did not answer at first contact, with the reasons. */
   public Map<WorkerAddress, String> unreachable() throws InterruptedException {
     if (unreachable == null) {
-      contact();
+      contact(new FirstContact());
 
       try (ProgressOutput.Waiting wait = out.beginWait()) {
         wait.set("the workers of %s to answer".formatted(side.name()));

@@ -11,13 +11,11 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.failover.Probes;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -29,7 +27,9 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
   private final Side side;
   private final ProgressOutput out;
   private final List<KvClient> members = new ArrayList<>();
-  private final FirstContact<KvClient> contact;
+  private final FirstContact.Answers<KvClient> contact;
+  private volatile boolean isProbing = true;
+  private volatile String lastFailure = "no response";
 
   /** These are null until the members have answered or timed out. */
   private EtcdConfig config;
@@ -44,27 +44,33 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
    *
    * @param isLost whether the operator has declared the side lost, so that it gets no extra time
    */
-  public EtcdConnection(Side side, boolean isLost, ProgressOutput out) {
+  public EtcdConnection(Side side, boolean isLost, FirstContact round, ProgressOutput out) {
     this.side = side;
     this.out = out;
     EtcdConfig listed = side.etcd().config();
-    Duration timeout = isLost ? FirstContact.SHORT_TIMEOUT : FirstContact.LONG_TIMEOUT;
     for (int i = 0; i < listed.endpoints().size(); i++) {
-      members.add(new KvClient(listed.member(i), timeout));
+      members.add(new KvClient(listed.member(i), FirstContact.SHORT_TIMEOUT.dividedBy(2)));
     }
-    // The clients time out first, because they know the reason.
-    contact =
-        new FirstContact<>(
-            members, EtcdConnection::probe, FirstContact.SHORT_TIMEOUT, timeout.plusSeconds(1));
+    contact = round.ask(members, this::probe, !isLost);
   }
 
   /** A refusal is an answer too. The command's own requests will report it. */
-  private static String probe(KvClient member) throws InterruptedException {
+  private String probe(KvClient member) throws InterruptedException {
     try (member) {
-      Probes.clusterId(member);
-      return "";
-    } catch (RsmException e) {
-      return e.retriable() ? Objects.requireNonNullElse(e.getCause(), e).getMessage() : "";
+      while (isProbing) {
+        try {
+          Probes.clusterId(member);
+          return "";
+        } catch (RsmException e) {
+          if (!e.retriable()) {
+            return "";
+          }
+          if (e.getCause() != null) {
+            lastFailure = e.getCause().getMessage();
+          }
+        }
+      }
+      return lastFailure;
     }
   }
 
@@ -80,10 +86,11 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
       try (ProgressOutput.Waiting wait = out.beginWait()) {
         wait.set("etcd of %s to answer".formatted(side.name()));
         Optional<KvClient> answering = contact.firstAnswering();
+        isProbing = false;
         if (answering.isPresent()) {
           Collections.rotate(endpoints, -members.indexOf(answering.get()));
         } else {
-          outage = contact.failures().get(members.get(0));
+          outage = lastFailure;
         }
       }
       Map<String, String> settings = new HashMap<>(end.settings());
@@ -124,7 +131,7 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
 
   @Override
   public void close() {
-    members.forEach(KvClient::close);
+    isProbing = false;
     if (client != null) {
       client.close();
     }

@@ -1,19 +1,20 @@
 package io.picsou.cli.connect.pair;
 
 import io.picsou.cli.process.Background;
+import io.picsou.cli.process.Time;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Contacts all addresses of a cluster at once, so that those which are down cost one timeout
+ * Contacts servers of one kind at both sides at once, so that those which are down cost one timeout
  * together. Thread-safe.
- *
- * @param <A> the type of an address
  */
-final class FirstContact<A> {
+public final class FirstContact {
   /** How long an address is awaited if another one answers, or if its side is declared lost. */
   static final Duration SHORT_TIMEOUT = Duration.ofSeconds(4);
 
@@ -28,41 +29,93 @@ final class FirstContact<A> {
     String ask(A address) throws InterruptedException;
   }
 
-  private final Map<A, Background<String>> requests = new LinkedHashMap<>();
-  private final Duration shortTimeout;
-  private final Duration longTimeout;
+  private final Duration minTimeout;
 
-  /** Sends the requests, and does not wait for them. */
-  FirstContact(List<A> addresses, Probe<A> probe, Duration shortTimeout, Duration longTimeout) {
-    this.shortTimeout = shortTimeout;
-    this.longTimeout = longTimeout;
-    addresses.forEach(
-        each -> requests.computeIfAbsent(each, key -> new Background<>(() -> probe.ask(key))));
+  /** How long the fastest request has taken, or null while none has ended. */
+  private final AtomicReference<Duration> fastest = new AtomicReference<>();
+
+  public FirstContact() {
+    this(SHORT_TIMEOUT);
   }
 
-  /** Returns the first address of the list that answers. It does not wait for later ones. */
-  Optional<A> firstAnswering() throws InterruptedException {
-    for (Duration timeout = shortTimeout;
-        timeout.compareTo(longTimeout) <= 0;
-        timeout = timeout.plusMillis(STEP_MILLIS)) {
-      for (Map.Entry<A, Background<String>> each : requests.entrySet()) {
-        if (each.getValue().await(timeout).filter(String::isEmpty).isPresent()) {
-          return Optional.of(each.getKey());
+  FirstContact(Duration minTimeout) {
+    this.minTimeout = minTimeout;
+  }
+
+  /**
+   * Sends a request to each address of a cluster, and does not wait for them.
+   *
+   * @param isNeeded false if the operator has declared the side lost
+   */
+  <A> Answers<A> ask(List<A> addresses, Probe<A> probe, boolean isNeeded) {
+    Duration start = Time.SYSTEM.now();
+    Map<A, Background<String>> requests = new LinkedHashMap<>();
+    for (A address : new LinkedHashSet<>(addresses)) {
+      requests.put(
+          address,
+          new Background<>(
+              () -> {
+                String failure = probe.ask(address);
+                fastest.compareAndSet(null, Time.SYSTEM.now().minus(start));
+                return failure;
+              }));
+    }
+    return new Answers<>(requests, isNeeded);
+  }
+
+  /**
+   * On a busy machine, the command's own first connection takes seconds. An address is therefore
+   * late only after twice the time of the fastest one.
+   */
+  private boolean isLate(Duration elapsed) {
+    Duration reference = fastest.get();
+    return reference != null && elapsed.compareTo(reference.multipliedBy(2)) >= 0;
+  }
+
+  /** The responses of one cluster, whose addresses have the type {@code A}. */
+  final class Answers<A> {
+    private final Map<A, Background<String>> requests;
+    private final boolean isNeeded;
+
+    private Answers(Map<A, Background<String>> requests, boolean isNeeded) {
+      this.requests = requests;
+      this.isNeeded = isNeeded;
+    }
+
+    /** Returns the first address of the list that answers. It does not wait for later ones. */
+    Optional<A> firstAnswering() throws InterruptedException {
+      for (Duration timeout = minTimeout; ; timeout = timeout.plusMillis(STEP_MILLIS)) {
+        for (A address : requests.keySet()) {
+          if (failure(address, timeout).isEmpty()) {
+            return Optional.of(address);
+          }
+        }
+        if (isOver(timeout, /* hasAnswer= */ false)) {
+          return Optional.empty();
         }
       }
     }
-    return Optional.empty();
-  }
 
-  /** Returns the addresses that have not answered, with the reasons. */
-  Map<A, String> failures() throws InterruptedException {
-    Duration timeout = firstAnswering().isPresent() ? shortTimeout : longTimeout;
-    Map<A, String> failures = new LinkedHashMap<>();
-    for (Map.Entry<A, Background<String>> each : requests.entrySet()) {
-      failures.put(
-          each.getKey(), each.getValue().await(timeout).orElse(each.getKey() + ": no response"));
+    /** Returns the addresses that have not answered, with the reasons. */
+    Map<A, String> failures() throws InterruptedException {
+      for (Duration timeout = minTimeout; ; timeout = timeout.plusMillis(STEP_MILLIS)) {
+        Map<A, String> failures = new LinkedHashMap<>();
+        for (A address : requests.keySet()) {
+          failures.put(address, failure(address, timeout));
+        }
+        boolean hasAnswer = failures.values().removeIf(String::isEmpty);
+        if (isOver(timeout, hasAnswer)) {
+          return failures;
+        }
+      }
     }
-    failures.values().removeIf(String::isEmpty);
-    return failures;
+
+    private String failure(A address, Duration timeout) throws InterruptedException {
+      return requests.get(address).await(timeout).orElse(address + ": no response");
+    }
+
+    private boolean isOver(Duration elapsed, boolean hasAnswer) {
+      return elapsed.compareTo(LONG_TIMEOUT) >= 0 || ((hasAnswer || !isNeeded) && isLate(elapsed));
+    }
   }
 }

@@ -7,6 +7,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -90,7 +91,18 @@ final class Scenario {
     kill(sandbox.a.pids());
     sandbox.a.kill();
     sandbox.a.deleteData();
-    shell.show(FAILOVER + " --lost");
+    long start = System.nanoTime();
+    AtomicLong waited = new AtomicLong();
+    shell.show(
+        FAILOVER + " --lost",
+        line -> {
+          if (line.contains("Clients may write")) {
+            waited.set(System.nanoTime() - start);
+          }
+        });
+    out.accept(
+        "# Clients had to wait %s from the start of that command."
+            .formatted(seconds(waited.get())));
 
     step("Verify the keys and the lease in B.");
     String listing = AT_B + "get --prefix " + Sandbox.PREFIX;

@@ -53,8 +53,14 @@ final class Shell implements AutoCloseable {
 
   /** Prints and runs a command that must succeed, and prints its output as it comes. */
   List<String> show(String command) throws IOException, InterruptedException {
+    return show(command, line -> {});
+  }
+
+  /** Also passes each line to an observer, as it comes. */
+  List<String> show(String command, Consumer<String> observer)
+      throws IOException, InterruptedException {
     out.accept("$ " + command);
-    Result result = run(command, this::print);
+    Result result = run(command, observer.andThen(this::print));
     if (result.exitCode() != 0) {
       throw new IOException("'%s' exited with code %d.".formatted(command, result.exitCode()));
     }

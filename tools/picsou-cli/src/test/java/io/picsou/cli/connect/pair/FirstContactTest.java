@@ -9,7 +9,6 @@ import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.Test;
 
 class FirstContactTest {
-  private static final Duration LONG = Duration.ofMinutes(1);
 
   @Test
   void silentAddressesDoNotHideOneThatAnswers() throws InterruptedException {
@@ -22,8 +21,9 @@ class FirstContactTest {
           return "";
         };
     try {
-      FirstContact<String> contact =
-          new FirstContact<>(List.of("one", "two", "up"), probe, Duration.ZERO, LONG);
+      FirstContact.Answers<String> contact =
+          new FirstContact(Duration.ZERO)
+              .ask(List.of("one", "two", "up"), probe, /* isNeeded= */ false);
 
       assertThat(contact.firstAnswering()).contains("up");
       assertThat(contact.failures())
@@ -35,8 +35,9 @@ class FirstContactTest {
 
   @Test
   void keepsTheReasonOfEachFailure() throws InterruptedException {
-    FirstContact<String> contact =
-        new FirstContact<>(List.of("a", "b"), address -> "refused by " + address, LONG, LONG);
+    FirstContact.Answers<String> contact =
+        new FirstContact(Duration.ZERO)
+            .ask(List.of("a", "b"), address -> "refused by " + address, /* isNeeded= */ true);
 
     assertThat(contact.firstAnswering()).isEmpty();
     assertThat(contact.failures().values()).containsExactly("refused by a", "refused by b");
