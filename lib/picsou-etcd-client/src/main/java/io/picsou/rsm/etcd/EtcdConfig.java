@@ -44,6 +44,7 @@ public final class EtcdConfig {
   public static final String ON_COMPACTION = "etcd.on.compaction";
   public static final String ON_RESTORE = "etcd.on.restore";
 
+  public static final String HISTORY_PROOF = "etcd.history.proof";
   public static final String SNAPSHOT_INTERVAL = "etcd.snapshot.interval.ms";
 
   public static final String HEARTBEAT_INTERVAL = "etcd.heartbeat.interval.ms";
@@ -210,6 +211,11 @@ public final class EtcdConfig {
   /** Returns whether a reader fails if its cluster was restored from a backup or wiped. */
   public boolean failsOnRestore() {
     return !config.getString(ON_RESTORE).equals(SettingValues.SNAPSHOT);
+  }
+
+  /** Returns whether {@link #HISTORY_PROOF} is set, and the other settings let it take effect. */
+  public boolean provesHistory() {
+    return config.getBoolean(HISTORY_PROOF) && failsOnRestore() && forwardApplied();
   }
 
   /** The value of {@link #HEARTBEAT_INTERVAL}, if it is set. */

@@ -165,6 +165,17 @@ final class EtcdConfigDefinition {
                 + ". With "
                 + EtcdConfig.ON_COMPACTION
                 + "=fail, the connector stops in any case.");
+    Setting.inPlace(def, EtcdConfig.HISTORY_PROOF, Type.BOOLEAN, false)
+        .importance(LOW)
+        .documentedAs(
+            "Whether each entry carries a digest of all earlier changes, so that the sink stops if the cluster has"
+                + " gone back in time. picsou connect sets it if all workers know it. It takes effect only with "
+                + EtcdConfig.ON_RESTORE
+                + "=fail and "
+                + EtcdConfig.FORWARD_APPLIED
+                + "=true, and needs write access to "
+                + EtcdConfig.APPLIED_PREFIX
+                + ".");
     Setting.inPlace(def, EtcdConfig.SNAPSHOT_INTERVAL, Type.LONG, 0L)
         .valid(atLeast(0))
         .importance(LOW)

@@ -7,6 +7,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import com.google.common.util.concurrent.SettableFuture;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.AuthenticateRequest;
+import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.api.LeaseGrpc;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
@@ -159,6 +160,11 @@ public final class EtcdMember implements AutoCloseable {
   /** Returns an asynchronous maintenance stub with the request timeout. */
   public MaintenanceGrpc.MaintenanceFutureStub maintenanceAsync() {
     return withDeadline(requestTimeout, MaintenanceGrpc.newFutureStub(channel));
+  }
+
+  /** Returns an asynchronous cluster stub with the request timeout. */
+  public ClusterGrpc.ClusterFutureStub clusterAsync() {
+    return withDeadline(requestTimeout, ClusterGrpc.newFutureStub(channel));
   }
 
   /** Renews a lease. The response has a TTL of 0 if the lease has expired. */

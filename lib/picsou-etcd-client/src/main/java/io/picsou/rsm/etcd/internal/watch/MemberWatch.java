@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +59,7 @@ public final class MemberWatch implements RevisionWatch {
   private boolean historyVerified;
 
   private long streamsUsed;
+  private final AtomicLong connections = new AtomicLong();
 
   private int suspectResponses;
 
@@ -108,6 +110,11 @@ public final class MemberWatch implements RevisionWatch {
    */
   public long verifiedStream() {
     return historyVerified && !streams.isEmpty() ? streamsUsed : 0;
+  }
+
+  /** Returns a number that changes whenever the watch fails or is reset. Any thread may call it. */
+  public long connection() {
+    return connections.get();
   }
 
   @Override
@@ -272,6 +279,7 @@ public final class MemberWatch implements RevisionWatch {
     if (closed.getCount() == 0) {
       return;
     }
+    connections.incrementAndGet();
     streams.clear();
     lastFailure = status;
     long now = System.nanoTime();
@@ -326,6 +334,7 @@ public final class MemberWatch implements RevisionWatch {
 
   /** Closes the streams, so that {@link #next} can continue at a different revision. */
   public void reset() {
+    connections.incrementAndGet();
     streams.clear();
     head = null;
     suspectResponses = 0;

@@ -8,6 +8,7 @@ import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.EtcdRevision;
+import io.picsou.rsm.etcd.internal.client.ClusterSplit;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.conflict.Echo;
 import io.picsou.rsm.etcd.internal.conflict.ForeignKeyGuard;
@@ -20,6 +21,8 @@ import io.picsou.rsm.etcd.internal.records.PartialEntry;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
+import io.picsou.rsm.etcd.internal.timeline.DivergedException;
+import io.picsou.rsm.etcd.internal.timeline.HistoryGuard;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
@@ -30,6 +33,7 @@ import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -90,6 +94,8 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private final MergePolicy mergePolicy;
   private final CheckpointedWriter writer;
   private final ForeignKeyGuard foreignKeys;
+  private final HistoryGuard history;
+  private final EtcdConfig config;
   private final BackupAdoption backup;
   private final RevisionApplier revisions;
   private final SnapshotChunkApplier chunks;
@@ -117,6 +123,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private boolean beginsWithSnapshot;
 
   private boolean hasCheckpoint;
+  private boolean isOneCluster;
 
   /** The sequence number of the last entry that was added to the pending batch. */
   private long lastAccepted = UNKNOWN;
@@ -141,6 +148,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     if (link.isKnown()) {
       writer.restrictTo(new LinkGuard(sinkKeys, link));
     }
+    this.config = config;
+    this.history = new HistoryGuard(target, sinkKeys);
+    writer.restrictTo(history);
     this.backup = new BackupAdoption(writer, sinkKeys, scope);
     this.foreignKeys = new ForeignKeyGuard(config, target, writer, checkpoint, rsmId, scope);
     this.revisions = new RevisionApplier(target, writer, foreignKeys, sinkKeys);
@@ -234,6 +244,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
           "entry %d came where entry %d belongs: it cannot be applied to etcd %s"
               .formatted(entry.sequence(), position() + 1, target));
     }
+    if (!hasCheckpoint && link.isKnown() && !isOneCluster) {
+      requireOneCluster();
+    }
     if (isChunk) {
       flush();
       applyChunk(entry);
@@ -261,11 +274,48 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     } else if (pending.repeatsKey(changes) && !mergePolicy.tryMerge(System.nanoTime())) {
       flush(true);
     }
+    checkHistory(entry);
     // The flush may have shown that another applier has already applied this entry.
     if (entry.sequence() > applied) {
       lastAccepted = entry.sequence();
       pending.add(lastAccepted, changes);
     }
+  }
+
+  /**
+   * An empty target may be a member that has lost its data, and has formed a cluster of its own.
+   */
+  private void requireOneCluster() throws InterruptedException {
+    Optional<String> split = ClusterSplit.find(config);
+    if (split.isPresent()) {
+      throw new RsmException(
+          "The sink does not fill an empty target, because " + split.get(), true, null);
+    }
+    isOneCluster = true;
+  }
+
+  /**
+   * If the entry belongs to another history, the entries before it are applied, and the sink stops.
+   */
+  private void checkHistory(Entry entry) throws InterruptedException {
+    try {
+      history.moveTo(writer.checkpoint(), writer.generation());
+      history.add(entry);
+    } catch (DivergedException e) {
+      if (lastAccepted <= applied) {
+        throw stop(e);
+      }
+      flush();
+      checkHistory(entry);
+    }
+  }
+
+  private RsmException stop(DivergedException cause) throws InterruptedException {
+    if (history.stop(writer.checkpoint())) {
+      return RsmException.fatal(cause.getMessage());
+    }
+    readCheckpoint();
+    return new UnansweredException("another replica has moved the checkpoint to entry " + applied);
   }
 
   /**
@@ -322,6 +372,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       LeaseChanges metadata = new LeaseChanges();
       LeaseHeaders.addNotes(entry, metadata);
       SnapshotChunk chunk = EntryDecoder.chunk(entry);
+      checkHistory(entry);
       long deadline = System.nanoTime() + SLICE_NANOS;
       switch (chunks.apply(entry.sequence(), entry.isStart(), chunk, metadata, applied, deadline)) {
         case APPLIED -> updateApplied(entry.sequence(), entry.sequence());
@@ -331,6 +382,8 @@ public final class EtcdApplier implements StandbyApplier.Shared {
             throw new UnansweredException("still applying entry " + entry.sequence());
       }
       idleTimer.wroteWithChanges();
+    } catch (DivergedException e) {
+      throw stop(e);
     } catch (IllegalArgumentException e) {
       throw new RsmException("entry %d: %s".formatted(entry.sequence(), e.getMessage()), false, e);
     }
@@ -364,7 +417,12 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     while (lastAccepted > applied) {
       long start = System.nanoTime();
       boolean hasChanges = pending.changes().size() > 0;
-      Outcome outcome = revisions.writeNext(pending, lastAccepted);
+      Outcome outcome;
+      try {
+        outcome = revisions.writeNext(pending, lastAccepted);
+      } catch (DivergedException e) {
+        throw stop(e);
+      }
       mergePolicy.onTransaction(keyRepeats, start, System.nanoTime());
       if (hasChanges) {
         idleTimer.wroteWithChanges();

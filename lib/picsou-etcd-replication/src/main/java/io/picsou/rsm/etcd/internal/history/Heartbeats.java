@@ -9,6 +9,7 @@ import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
+import io.picsou.rsm.etcd.internal.timeline.HistoryDigest;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.List;
 
@@ -36,10 +37,14 @@ public final class Heartbeats {
             || key.startsWith(new SinkKeys(reserved.logs().toStringUtf8(), "").heartbeat()));
   }
 
-  /** Returns whether a write of these keys stores a time, and changes no key of a client. */
+  /**
+   * Returns whether a write of these keys stores a time or a timeline, and changes no key of a
+   * client.
+   */
   public static boolean isHeartbeat(List<ByteString> keys, ReservedKeys reserved) {
     return keys.stream().allMatch(reserved::contains)
-        && keys.stream().anyMatch(key -> isTimeKey(key, reserved));
+        && (keys.stream().anyMatch(key -> isTimeKey(key, reserved))
+            || new SinkKeys(reserved.logs().toStringUtf8(), "").writesOnlyTimelines(keys));
   }
 
   /**
@@ -47,7 +52,9 @@ public final class Heartbeats {
    * usually leaves an empty revision, as does any write to keys that the log leaves out.
    */
   static boolean isHeartbeat(Entry entry) {
-    if (entry.key() != null || !entry.headers().stream().allMatch(LeaseHeaders::isHeartbeat)) {
+    if (entry.key() != null
+        || !entry.headers().stream()
+            .allMatch(each -> LeaseHeaders.isHeartbeat(each) || HistoryDigest.isProof(each))) {
       return false;
     }
     try {

@@ -13,8 +13,10 @@ import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.readiness.PeriodicRequest;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.timeline.AnchorWriter;
 import java.time.Duration;
 import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Writes the current time to the source cluster, where it becomes a {@link Heartbeat} in the log.
@@ -36,16 +38,27 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
 
   private final LongSupplier verifiedRevision;
   private final LongSupplier clockMillis;
+  private final Supplier<AnchorWriter> anchors;
   private long finishedPeriod = -1;
+  private long anchoredPeriod = -1;
+
+  /** Whether heartbeats are frequent enough that anchors need no revisions of their own. */
+  private boolean carriesAnchors;
 
   /**
    * Creates a writer without contacting etcd.
    *
    * @param verifiedRevision the last revision that was read, or 0 unless the cluster is known to
    *     continue the log. Nothing is written to a cluster that may have been restored
+   * @param anchors supplies null unless the log proves its history
    */
   HeartbeatWriter(
-      EtcdConfig config, String log, LongSupplier verifiedRevision, LongSupplier clockMillis) {
+      EtcdConfig config,
+      String log,
+      LongSupplier verifiedRevision,
+      LongSupplier clockMillis,
+      Supplier<AnchorWriter> anchors) {
+    this.anchors = anchors;
     this.keys = new SinkKeys(config.appliedPrefix(), log);
     this.intervalMillis =
         config
@@ -61,9 +74,28 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
   public void run(KvClient etcd) throws InterruptedException {
     long now = clockMillis.getAsLong();
     long verified = verifiedRevision.getAsLong();
-    if (verified == 0 || period(now) == finishedPeriod) {
+    if (verified == 0) {
       return;
     }
+    if (period(now) != finishedPeriod) {
+      beat(etcd, now, verified);
+    }
+    long anchorPeriod = now / DEFAULT_INTERVAL.toMillis();
+    if (!carriesAnchors && anchorPeriod != anchoredPeriod) {
+      TxnRequest anchor = nextAnchor(etcd);
+      if (anchor != null) {
+        etcd.call("writing the digest of the history", anchor);
+      }
+      anchoredPeriod = anchorPeriod;
+    }
+  }
+
+  private TxnRequest nextAnchor(KvClient etcd) throws InterruptedException {
+    AnchorWriter writer = anchors.get();
+    return writer == null || writer.lacksAnchor() ? null : writer.advance(etcd);
+  }
+
+  private void beat(KvClient etcd, long now, long verified) throws InterruptedException {
     RangeResponse response =
         etcd.range(
             "reading the last heartbeat",
@@ -73,7 +105,9 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
     }
     KeyValue last = Requests.firstKey(response);
     Long lastMillis = SourceFact.decode(last.getValue());
-    if (isOn(etcd)) {
+    boolean isOn = isOn(etcd);
+    carriesAnchors = isOn && intervalMillis <= DEFAULT_INTERVAL.toMillis();
+    if (isOn) {
       if (lastMillis == null || period(lastMillis) != period(now)) {
         write(etcd, last, now);
       }
@@ -99,18 +133,22 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
 
   /** Returns false if another replica was faster. */
   private boolean write(KvClient etcd, KeyValue last, long millis) throws InterruptedException {
+    TxnRequest anchor = nextAnchor(etcd);
     // If TTLs are published after this read, the worst result is that a replica publishes them
     // again.
     ByteString ttls = etcd.get("reading the TTLs of leases", keys.ttls(), 0).getValue();
     ByteString time = millis == Heartbeat.OFF ? null : SourceFact.encode(millis);
-    TxnRequest request =
+    TxnRequest.Builder request =
         TxnRequest.newBuilder()
             .addCompare(Requests.writtenAt(keys.heartbeat(), last.getModRevision()))
             .addSuccess(Requests.putOrDelete(keys.heartbeat(), time))
             .addSuccess(
                 Requests.put(
-                    keys.ttls(), SourceMetadataPublisher.withTable(ttls, Heartbeat.encode(millis))))
-            .build();
-    return etcd.call("writing a heartbeat", request).getSucceeded();
+                    keys.ttls(),
+                    SourceMetadataPublisher.withTable(ttls, Heartbeat.encode(millis))));
+    if (anchor != null) {
+      request.addSuccess(Requests.nested(anchor.toBuilder()));
+    }
+    return etcd.call("writing a heartbeat", request.build()).getSucceeded();
   }
 }

@@ -2,6 +2,7 @@ package io.picsou.rsm.etcd.internal.records;
 
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -88,6 +89,32 @@ public record SinkKeys(String prefix, String log) {
   /** Returns the key that holds a position of the Raft log, in the source cluster. */
   public ByteString history() {
     return key("history/");
+  }
+
+  /** Returns the key that holds the digest of the applied history. */
+  public ByteString digest() {
+    return key("digest/");
+  }
+
+  /** Returns the key that holds the current timeline with its digest, in the source cluster. */
+  public ByteString timeline() {
+    return key("timeline/");
+  }
+
+  /** Returns the key that holds the earlier timelines, in the source cluster. */
+  public ByteString pastTimelines() {
+    return key("timelines/");
+  }
+
+  /**
+   * Returns whether each key is the {@link #timeline} or the {@link #pastTimelines} of some log.
+   */
+  public boolean writesOnlyTimelines(List<ByteString> keys) {
+    SinkKeys anyLog = new SinkKeys(prefix, "");
+    return !keys.isEmpty()
+        && keys.stream()
+            .allMatch(
+                key -> key.startsWith(anyLog.timeline()) || key.startsWith(anyLog.pastTimelines()));
   }
 
   /** Returns the key that holds the latest TTLs of leases, in the source cluster. */

@@ -45,6 +45,23 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
    */
   public static final ByteString BEGIN_WITH_LEASES = ByteString.copyFromUtf8("v2 start=leases");
 
+  private static final Pattern SHIFT =
+      Pattern.compile("(?:begin|v1 start=[0-9]+) shift=([0-9]{1,18})\\b");
+
+  /**
+   * Returns a request for a snapshot. It keeps the shift of a renumbered log, whose marker it
+   * replaces.
+   */
+  public static ByteString request(long shift) {
+    return ByteString.copyFromUtf8(shift > 0 ? "begin shift=" + shift : "begin");
+  }
+
+  /** Returns the shift in a marker or a request if the log was renumbered, and otherwise 0. */
+  public static long shiftIn(ByteString value) {
+    Matcher form = SHIFT.matcher(value.toString(ISO_8859_1));
+    return form.lookingAt() ? Long.parseLong(form.group(1)) : 0;
+  }
+
   /** The first marker of a snapshot. */
   public static SnapshotMarker first(long shift, int chunkBytes, String keys) {
     return new SnapshotMarker(0, shift, chunkBytes, keys, ByteString.EMPTY);

@@ -78,7 +78,7 @@ public final class LogAdmission {
 
   /** Requests a snapshot. A log that does not answer is not running, and gives up its name. */
   private boolean awaitsMarker(SnapshotMarkerStore.State state) throws InterruptedException {
-    if (state.markerRevision() == 0 && !store.requestSnapshot(0)) {
+    if (state.markerRevision() == 0 && !store.requestSnapshot(state)) {
       return !store.isRefused(); // A reader that may not write cannot disturb anybody.
     }
     return !hasTimedOut();

@@ -38,6 +38,7 @@ public final class RestoreGuard {
   private final RaftRecorder recorder;
   private final String rsmId;
   private final boolean enabled;
+  private boolean acceptedRestore;
 
   RestoreGuard(
       SnapshotMarkerStore store,
@@ -57,6 +58,11 @@ public final class RestoreGuard {
     if (enabled && RESTORED.equals(value)) {
       throw failure();
     }
+  }
+
+  /** Returns whether the last check has found a restore that lost only heartbeats. */
+  boolean hasAcceptedRestore() {
+    return acceptedRestore;
   }
 
   boolean isEnabled() {
@@ -126,6 +132,7 @@ public final class RestoreGuard {
       long lastRevision,
       RestoreVote vote)
       throws InterruptedException {
+    acceptedRestore = false;
     RaftPosition recorded = recorder.recorded(state, hasEntries);
     if (rewritten == null && !hasEntries && recorded == null) {
       return true; // The log is new, so nothing has been replicated.
@@ -139,6 +146,7 @@ public final class RestoreGuard {
     if (vote != null && state.owner() != null && !state.owner().shared()) {
       RestoreVote.Result result = vote.poll(System.nanoTime());
       if (result == RestoreVote.Result.ACCEPTED) {
+        acceptedRestore = true;
         return true;
       }
       if (result == RestoreVote.Result.PENDING) {

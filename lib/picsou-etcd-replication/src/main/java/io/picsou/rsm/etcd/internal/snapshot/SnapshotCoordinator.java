@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.snapshot;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.RevisionEvents;
@@ -8,8 +9,10 @@ import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.history.RaftPosition;
 import io.picsou.rsm.etcd.internal.history.RaftProbe;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
+import io.picsou.rsm.etcd.internal.timeline.AnchorWriter;
 import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
@@ -51,6 +54,9 @@ public final class SnapshotCoordinator implements AutoCloseable {
    */
   private static final long UNREAD = -1;
 
+  private final long createdNanos = System.nanoTime();
+  private final long createdMicros =
+      Math.max(SourceFact.RENUMBERED, ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now()));
   private final String rsmId;
   private final String keysDigest;
   private final SnapshotMarkerStore store;
@@ -146,8 +152,9 @@ public final class SnapshotCoordinator implements AutoCloseable {
     this.intervalMicros = config.getDuration(EtcdConfig.SNAPSHOT_INTERVAL).toNanos() / 1_000;
   }
 
-  private static long epochMicros() {
-    return ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now());
+  /** Returns a time that never steps, and that is high enough to mark a log as renumbered. */
+  private long epochMicros() {
+    return createdMicros + (System.nanoTime() - createdNanos) / 1_000;
   }
 
   /**
@@ -296,6 +303,11 @@ public final class SnapshotCoordinator implements AutoCloseable {
     return state != null && state.known();
   }
 
+  /** Returns whether another log has this log's name. Any thread may call it. */
+  public boolean hasConflict() {
+    return store.conflict() != null;
+  }
+
   public LogAdmission admission() {
     return admission;
   }
@@ -326,7 +338,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
     if (found == null ? state.markerRevision() >= revision : found.start() > revision) {
       return true;
     }
-    store.requestSnapshot(state.markerRevision());
+    store.requestSnapshot(state);
     return store.isRefused();
   }
 
@@ -390,14 +402,22 @@ public final class SnapshotCoordinator implements AutoCloseable {
    * one, up to a timeout.
    *
    * @param last the last sequence number that this replica has produced
+   * @param shift that sequence number minus its revision
    * @param trusted the result of {@link RestoreGuard#checkBeforeSnapshot}
+   * @param anchors null unless the log proves its history
    * @return the revision of the snapshot's first marker, or 0 if there is none yet
    */
-  public long findStart(long last, boolean trusted) throws InterruptedException {
+  public long findStart(long last, long shift, boolean trusted, AnchorWriter anchors)
+      throws InterruptedException {
     nextMarker = null;
     chunks.reset();
     SnapshotMarkerStore.State state = store.read();
     restoreGuard.checkMarker(state.markerValue());
+    selector.onShiftSeen(shift);
+    selector.onShiftSeen(SnapshotMarker.shiftIn(state.markerValue()));
+    if (anchors != null) {
+      selector.onShiftSeen(anchors.storedShift());
+    }
     SnapshotSelector.Step step =
         selector.next(state.marker(), state.revision(), last, epochMicros());
     if (step.begin() != null) {
@@ -412,7 +432,11 @@ public final class SnapshotCoordinator implements AutoCloseable {
         }
         return 0;
       }
-      if (store.write(step.begin().value(), state.markerRevision())) {
+      TxnRequest anchor =
+          anchors == null
+              ? TxnRequest.getDefaultInstance()
+              : anchors.renumber(step.begin().shift(), restoreGuard.hasAcceptedRestore());
+      if (store.write(step.begin().value(), state.markerRevision(), anchor)) {
         LOG.info("log {} resumes with a new snapshot of its cluster", rsmId);
       } else {
         store.failIfRefusedTooLong();
@@ -432,8 +456,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
 
   private boolean requestOnce(SnapshotMarkerStore.State state) throws InterruptedException {
     boolean alreadyRequested = state.marker() == null && state.markerRevision() > 0;
-    if (requestSentMicros == 0
-        && (alreadyRequested || store.requestSnapshot(state.markerRevision()))) {
+    if (requestSentMicros == 0 && (alreadyRequested || store.requestSnapshot(state))) {
       requestSentMicros = epochMicros();
     }
     return requestSentMicros != 0;

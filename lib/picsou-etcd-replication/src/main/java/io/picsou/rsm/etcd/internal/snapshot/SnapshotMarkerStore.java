@@ -53,7 +53,7 @@ public final class SnapshotMarkerStore {
   private long retryAtNanos = System.nanoTime();
 
   /** Why this replica may not write, according to the last state that was read, or null. */
-  private RsmException conflict;
+  private volatile RsmException conflict;
 
   /** Why this replica's last marker was permanently refused, or null. */
   private RsmException refusal;
@@ -283,14 +283,16 @@ public final class SnapshotMarkerStore {
    * Asks all sources of the log to start a snapshot, in the same way as a user does. Returns
    * whether etcd has processed the request.
    */
-  boolean requestSnapshot(long expectedRevision) throws InterruptedException {
-    return write(ByteString.copyFromUtf8("begin"), expectedRevision);
+  boolean requestSnapshot(State state) throws InterruptedException {
+    return write(
+        SnapshotMarker.request(SnapshotMarker.shiftIn(state.markerValue())),
+        state.markerRevision());
   }
 
   /** Requests a snapshot despite a {@link #conflict}. Only a running log answers with a marker. */
   boolean challenge(State state) throws InterruptedException {
     conflict = null;
-    return requestSnapshot(state.markerRevision());
+    return requestSnapshot(state);
   }
 
   /**
@@ -300,6 +302,12 @@ public final class SnapshotMarkerStore {
    * @return whether etcd has processed the request, no matter which replica won
    */
   boolean write(ByteString marker, long expectedRevision) throws InterruptedException {
+    return write(marker, expectedRevision, TxnRequest.getDefaultInstance());
+  }
+
+  /** Like {@link #write(ByteString, long)}, with further conditions and operations. */
+  boolean write(ByteString marker, long expectedRevision, TxnRequest more)
+      throws InterruptedException {
     if (System.nanoTime() - retryAtNanos < 0) {
       return false;
     }
@@ -312,7 +320,7 @@ public final class SnapshotMarkerStore {
       }
       requests.call(
           "writing the snapshot marker",
-          Requests.compareAndPut(markerKey, expectedRevision, marker).build());
+          Requests.compareAndPut(markerKey, expectedRevision, marker).mergeFrom(more).build());
       refusal = null;
       return true;
     } catch (RsmException e) {

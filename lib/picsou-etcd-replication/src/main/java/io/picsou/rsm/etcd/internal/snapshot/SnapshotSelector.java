@@ -13,6 +13,7 @@ public final class SnapshotSelector {
 
   private final String keysDigest;
   private final int chunkBytes;
+  private long highestShift;
   private long triedStart;
   private long lastMarkerRevision;
   private long lastProgressMicros;
@@ -52,6 +53,14 @@ public final class SnapshotSelector {
   }
 
   /**
+   * Records a shift that the log has had. A new snapshot is numbered above it, whatever the time
+   * is.
+   */
+  public void onShiftSeen(long shift) {
+    highestShift = Math.max(highestShift, shift);
+  }
+
+  /**
    * Returns the next step. Call it again whenever a step has failed.
    *
    * @param found null if the source has no marker
@@ -62,6 +71,7 @@ public final class SnapshotSelector {
     if (found == null) {
       return begin(Math.max(nowMicros, last), revision);
     }
+    onShiftSeen(found.marker().shift());
     long start = found.start();
     boolean sameKeys = found.marker().keys().equals(keysDigest);
     if (sameKeys && start != triedStart && start + found.marker().shift() > last) {
@@ -71,8 +81,7 @@ public final class SnapshotSelector {
     if (sameKeys && !found.marker().isEnd() && isProgressing(found.revision(), nowMicros)) {
       return Step.WAIT;
     }
-    long highestUsedSequence = Math.max(last, revision + found.marker().shift());
-    return begin(Math.max(nowMicros, highestUsedSequence), revision);
+    return begin(Math.max(nowMicros, last), revision);
   }
 
   private boolean isProgressing(long revision, long nowMicros) {
@@ -85,10 +94,12 @@ public final class SnapshotSelector {
 
   /**
    * Starts a snapshot whose sequence numbers are above the current time in microseconds. No log
-   * gets that far by counting, so no replica has used them, even if the source was restored.
+   * gets that far by counting, so no replica has used them, even if the source was restored. They
+   * are also above those of each known shift, in case the clock has stepped back.
    */
   private Step begin(long highestUsedSequence, long revision) {
-    return new Step(
-        0, SnapshotMarker.first(highestUsedSequence - revision, chunkBytes, keysDigest));
+    // The shift rises by more than any revision, so no older sequence number maps to a revision.
+    long shift = Math.max(highestUsedSequence - revision, highestShift + revision);
+    return new Step(0, SnapshotMarker.first(shift, chunkBytes, keysDigest));
   }
 }

@@ -20,6 +20,7 @@ import io.picsou.rsm.etcd.internal.lease.LeaseLedger;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.lease.StoredLeases;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.timeline.HistoryGuard;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.KeyText;
@@ -89,6 +90,9 @@ public final class CheckpointedWriter implements AutoCloseable {
   /** Null unless the writer belongs to a link of {@code picsou connect}. */
   private LinkGuard linkGuard;
 
+  /** Null for a mirror, which checks the history at its source. */
+  private HistoryGuard historyGuard;
+
   /** When the transaction in flight was first sent, or null if there is none. */
   private Long sentNanos;
 
@@ -134,6 +138,11 @@ public final class CheckpointedWriter implements AutoCloseable {
   /** Restricts the writer to the checkpoints of one link. Call it before any other method. */
   public void restrictTo(LinkGuard guard) {
     linkGuard = guard;
+  }
+
+  /** Stores the history of the applied entries with each checkpoint. Call it before any write. */
+  public void restrictTo(HistoryGuard guard) {
+    historyGuard = guard;
   }
 
   /** Returns the checkpoint as last read or written. Its version is 0 if the key does not exist. */
@@ -393,6 +402,9 @@ public final class CheckpointedWriter implements AutoCloseable {
     // A key that keeps a lease stays in the ledger, so that the TTL of that lease is kept too.
     Set<ByteString> unleased = Sets.difference(change.keys(), change.leases().keys().keySet());
     LeaseLedger.Update records = leases().plan(unleased, new LeaseChanges(), 0, 0);
+    if (historyGuard != null) {
+      historyGuard.moveTo(checkpoint, generation);
+    }
     Compare unchanged = Requests.writtenAt(checkpointKey, checkpoint.getModRevision());
     ByteString value = checkpoint.getValue();
     return commit(what, aloneRequest(unchanged, value, change, conditions), value, change, records);
@@ -464,8 +476,13 @@ public final class CheckpointedWriter implements AutoCloseable {
       ChangeSet changes,
       List<Compare> conditions,
       List<RequestOp> extraOperations,
-      LeaseLedger.Update records) {
+      LeaseLedger.Update records)
+      throws InterruptedException {
     List<RequestOp> operations = new ArrayList<>(extraOperations);
+    if (historyGuard != null) {
+      historyGuard.moveTo(checkpoint, generation);
+      operations.addAll(historyGuard.operations(Long.parseLong(value.toStringUtf8())));
+    }
     if (linkGuard != null && checkpoint.getVersion() == 0) {
       operations.addAll(linkGuard.creationOperations());
     }

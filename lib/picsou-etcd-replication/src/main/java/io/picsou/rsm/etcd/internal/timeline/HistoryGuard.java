@@ -1,0 +1,187 @@
+package io.picsou.rsm.etcd.internal.timeline;
+
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
+import io.picsou.core.entry.Entry;
+import io.picsou.rsm.etcd.EtcdCaller;
+import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.request.Requests;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Lets a sink apply only entries that continue the standby's history, as a Raft follower does.
+ *
+ * <pre>
+ *   state       entry                                          next state
+ *   unchecked   has a lineage                                  checked
+ *   checked     is the next one, and follows the same digest   checked
+ *   checked     follows a gap, and its lineage fits            checked
+ *   checked     has no proof, as from an older source          unchecked
+ *   checked     any other                                      diverged
+ * </pre>
+ *
+ * <p>The state is the {@link AppliedHistory}, which is absent while unchecked. Only a new copy or a
+ * promotion ends the state diverged. Entries that any hop drops as duplicates hide nothing, because
+ * the digest in the next one covers them. Not thread-safe.
+ */
+public final class HistoryGuard {
+  /** An entry that is not applied yet, with the history after it, which is null if unchecked. */
+  private record Pending(Entry entry, AppliedHistory after) {}
+
+  private final EtcdCaller standby;
+  private final SinkKeys keys;
+  private final NavigableMap<Long, Pending> pending = new TreeMap<>();
+  private long applied;
+
+  /** The mod revision of the checkpoint. */
+  private long writtenAt;
+
+  /** The history at the checkpoint, or null. */
+  private AppliedHistory stored;
+
+  /** The generation for which the pending entries were checked. */
+  private long checkedGeneration = -1;
+
+  /**
+   * The witnesses that the standby is known to agree with, so that a retry does not read them
+   * again.
+   */
+  private final Set<Witness> confirmed = new HashSet<>();
+
+  public HistoryGuard(EtcdCaller standby, SinkKeys keys) {
+    this.standby = standby;
+    this.keys = keys;
+  }
+
+  /**
+   * Adopts the checkpoint. Call it before each other method.
+   *
+   * @param generation changes whenever another writer has moved the checkpoint. That writer may
+   *     have applied another history, so the pending entries are checked again
+   * @throws DivergedException if they do not continue it
+   */
+  public void moveTo(KeyValue checkpoint, long generation) throws InterruptedException {
+    if (generation == checkedGeneration && checkpoint.getModRevision() == writtenAt) {
+      return;
+    }
+    writtenAt = checkpoint.getModRevision();
+    applied = SinkCheckpoint.sequence(checkpoint);
+    stored = after(applied);
+    pending.headMap(applied, true).clear();
+    confirmed.clear();
+    if (generation != checkedGeneration) {
+      stored = applied == 0 ? null : AppliedHistory.read(standby, keys, writtenAt, 0);
+      for (Pending each : List.copyOf(pending.values())) {
+        add(each.entry());
+      }
+      checkedGeneration = generation;
+    }
+  }
+
+  private AppliedHistory after(long sequence) {
+    Map.Entry<Long, Pending> last = pending.floorEntry(sequence);
+    return last == null ? stored : last.getValue().after();
+  }
+
+  /**
+   * Checks the next entry. Before the start of a snapshot, all earlier entries must be applied.
+   *
+   * @throws DivergedException if it belongs to another history
+   */
+  public void add(Entry entry) throws InterruptedException {
+    if (entry.sequence() <= applied) {
+      return;
+    }
+    long preceding = entry.sequence() - 1;
+    AppliedHistory before = after(preceding);
+    Integer previous = HistoryDigest.before(entry);
+    Lineage lineage = Lineage.of(entry);
+    boolean isChained =
+        previous != null && (preceding == applied || pending.containsKey(preceding));
+    AppliedHistory after = null;
+    if (lineage != null) {
+      int digest =
+          previous == null ? lineage.current().digest() : HistoryDigest.after(previous, entry);
+      after = new AppliedHistory(lineage.revision(), digest, lineage.current());
+    } else if (before != null && isChained) {
+      after =
+          new AppliedHistory(
+              before.revision() + 1, HistoryDigest.after(previous, entry), before.timeline());
+    }
+    if (before != null
+        && (before.diverged()
+            || !(isChained ? follows(before, previous, after) : fits(before, lineage, entry)))) {
+      throw new DivergedException(keys.log(), before.revision());
+    }
+    pending.put(entry.sequence(), new Pending(entry, after));
+  }
+
+  private static boolean follows(AppliedHistory before, int previous, AppliedHistory after) {
+    boolean isBegun = before.begun() != before.digest();
+    return previous == before.digest() && (!isBegun || before.begun() == after.digest());
+  }
+
+  private boolean fits(AppliedHistory before, Lineage lineage, Entry entry)
+      throws InterruptedException {
+    if (lineage == null || !entry.isStart() || lineage.proves(before) || !lineage.reaches(before)) {
+      return true;
+    }
+    if (lineage.contradicts(before)) {
+      return false;
+    }
+    for (Witness witness : lineage.witnesses()) {
+      // The standby's last anchor has proven all earlier writes.
+      boolean matters =
+          witness.modified() > before.timeline().last() && !confirmed.contains(witness);
+      if (matters && witness.contradicts(standby, before.revision())) {
+        return isIncomplete();
+      }
+      confirmed.add(witness);
+    }
+    return true;
+  }
+
+  private boolean isIncomplete() throws InterruptedException {
+    return standby
+        .get("reading the state of the copy", keys.state(), 0)
+        .getValue()
+        .equals(SinkKeys.INCOMPLETE);
+  }
+
+  /** Returns what a transaction must write together with a checkpoint. */
+  public List<RequestOp> operations(long sequence) {
+    AppliedHistory history = after(sequence);
+    if (history == null) {
+      return List.of();
+    }
+    // A transaction that ends before a pending entry may be one of the steps of that entry.
+    Pending next = pending.get(sequence + 1);
+    if (next != null && next.after() != null) {
+      history = history.withBegun(next.after().digest());
+    }
+    return List.of(Requests.put(keys.digest(), history.value()));
+  }
+
+  /**
+   * Records a {@link DivergedException} in the standby, which stops all its sinks.
+   *
+   * @return false if the checkpoint has moved since the check, which must then be repeated
+   */
+  public boolean stop(KeyValue checkpoint) throws InterruptedException {
+    if (stored == null || stored.diverged()) {
+      return true;
+    }
+    TxnRequest request =
+        Requests.compareAndPut(keys.checkpoint(), writtenAt, checkpoint.getValue())
+            .addSuccess(Requests.put(keys.digest(), stored.asDiverged().value()))
+            .build();
+    return standby.call("recording that the source has another history", request).getSucceeded();
+  }
+}

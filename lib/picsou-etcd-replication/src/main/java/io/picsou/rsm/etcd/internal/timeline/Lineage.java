@@ -1,0 +1,88 @@
+package io.picsou.rsm.etcd.internal.timeline;
+
+import com.google.common.base.Splitter;
+import com.google.protobuf.ByteString;
+import io.picsou.core.entry.Entry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * What a source cluster knows about its past, even after a compaction. The stored form is {@code v1
+ * revision=R}, followed by words {@code timeline=T} and {@code witness=W}. Immutable.
+ *
+ * @param revision a revision at which the cluster had this past
+ * @param timelines its latest timelines, oldest first. There is at least one
+ */
+record Lineage(long revision, List<Timeline> timelines, List<Witness> witnesses) {
+  static final String HEADER = "picsou.lineage";
+
+  private static final Pattern START = Pattern.compile("v1 revision=([0-9]{1,18}) ");
+  private static final String TIMELINE = "timeline=";
+  private static final String WITNESS = "witness=";
+
+  /** Returns the lineage in an entry, or null. */
+  static Lineage of(Entry entry) {
+    byte[] value = HistoryDigest.headerValue(entry, HEADER);
+    return value == null ? null : parse(ByteString.copyFrom(value));
+  }
+
+  /** Returns null for any value other than the stored form. */
+  static Lineage parse(ByteString value) {
+    String text = value.toStringUtf8();
+    Matcher start = START.matcher(text);
+    if (!start.lookingAt()) {
+      return null;
+    }
+    List<Timeline> timelines = new ArrayList<>();
+    List<Witness> witnesses = new ArrayList<>();
+    for (String word : Splitter.on(' ').split(text.substring(start.end()))) {
+      if (word.startsWith(TIMELINE)) {
+        timelines.add(Timeline.parse(word.substring(TIMELINE.length())));
+      } else if (word.startsWith(WITNESS)) {
+        witnesses.add(Witness.parse(word.substring(WITNESS.length())));
+      }
+    }
+    boolean valid = !timelines.isEmpty() && !timelines.contains(null) && !witnesses.contains(null);
+    return valid ? new Lineage(Long.parseLong(start.group(1)), timelines, witnesses) : null;
+  }
+
+  ByteString value() {
+    StringBuilder text = new StringBuilder("v1 revision=").append(revision);
+    timelines.forEach(each -> text.append(' ').append(TIMELINE).append(each));
+    witnesses.forEach(each -> text.append(' ').append(WITNESS).append(each));
+    return ByteString.copyFromUtf8(text.toString());
+  }
+
+  Timeline current() {
+    return timelines.get(timelines.size() - 1);
+  }
+
+  /** Returns whether the cluster has had exactly the changes that a standby has. */
+  boolean proves(AppliedHistory standby) {
+    return timelines.stream().anyMatch(each -> each.digest() == standby.digest());
+  }
+
+  /** Returns whether this lineage is long enough to say anything about a standby. */
+  boolean reaches(AppliedHistory standby) {
+    return timelines.get(0).number() <= standby.timeline().number();
+  }
+
+  /** Returns whether a standby has revisions that the cluster has lost, by the timelines alone. */
+  boolean contradicts(AppliedHistory standby) {
+    if (proves(standby) || !reaches(standby)) {
+      return false;
+    }
+    Timeline seen = standby.timeline();
+    boolean hasAnchor = false;
+    for (Timeline each : timelines) {
+      if (each.number() == seen.number()) {
+        hasAnchor = each.id() == seen.id() && each.last() >= seen.last();
+      } else if (each.number() > seen.number() && each.first() <= standby.revision()) {
+        return true; // The standby has passed that revision without seeing this timeline begin.
+      }
+    }
+    return !hasAnchor || revision < standby.revision();
+  }
+}

@@ -1,0 +1,53 @@
+package io.picsou.rsm.etcd.internal.timeline;
+
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A part of a cluster's history in which no source has connected again. A cluster cannot go back in
+ * time without ending its connections, so its two histories continue in different timelines. The
+ * stored form is {@code NUMBER:ID:FIRST:LAST:DIGEST}. Immutable.
+ *
+ * @param id is random, because both histories use the next number
+ * @param first the revision that began the timeline
+ * @param last the revision of its latest {@link Anchor}
+ * @param digest the {@link HistoryDigest} up to that revision
+ */
+public record Timeline(long number, int id, long first, long last, int digest) {
+  /** Stands for the revision of the write that stores it, which its writer cannot know. */
+  static final long THIS_REVISION = 0;
+
+  private static final Pattern FORMAT =
+      Pattern.compile("([0-9]{1,18}):([0-9a-f]{8}):([0-9]{1,18}):([0-9]{1,18}):([0-9a-f]{8})");
+
+  /** Returns null for any text other than the stored form. */
+  static Timeline parse(String text) {
+    Matcher form = FORMAT.matcher(text);
+    if (!form.matches()) {
+      return null;
+    }
+    return new Timeline(
+        Long.parseLong(form.group(1)),
+        HexFormat.fromHexDigits(form.group(2)),
+        Long.parseLong(form.group(3)),
+        Long.parseLong(form.group(4)),
+        HexFormat.fromHexDigits(form.group(5)));
+  }
+
+  /** Replaces {@link #THIS_REVISION}. */
+  Timeline writtenAt(long revision) {
+    return new Timeline(
+        number,
+        id,
+        first == THIS_REVISION ? revision : first,
+        last == THIS_REVISION ? revision : last,
+        digest);
+  }
+
+  @Override
+  public String toString() {
+    return String.format(Locale.ROOT, "%d:%08x:%d:%d:%08x", number, id, first, last, digest);
+  }
+}
