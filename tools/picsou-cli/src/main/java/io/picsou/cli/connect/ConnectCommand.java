@@ -16,6 +16,7 @@ import picocli.CommandLine.Command;
       CheckCommand.class,
       StartCommand.class,
       PairStatusCommand.class,
+      PairVerifyCommand.class,
       FailoverCommand.class,
       StopCommand.class,
       SettingsCommand.class

@@ -1,5 +1,6 @@
 package io.picsou.cli.connect;
 
+import io.picsou.cli.connect.check.SplitCheck;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
@@ -68,6 +69,7 @@ final class FailoverCommand implements Callable<Integer> {
     ConnectMirror forward = ConnectMirror.withNewId(pair, old, primary, false);
     ConnectMirror reverse = ConnectMirror.withNewId(pair, primary, old, false);
     checkUsage(forward, reverse);
+    SplitCheck.require(pair, lost ? old : null);
     try (PairSession session = options.open(pair, lost ? old : null, rescue.dryRun())) {
       session.use(skip.promotion());
       Request promotion = lost ? new Request.PromoteLost(allowIncomplete) : new Request.Switch();

@@ -1,6 +1,7 @@
 package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.picsou.cli.connect.check.SplitCheck;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Pair;
@@ -10,6 +11,7 @@ import io.picsou.cli.rest.RestLogin;
 import io.picsou.cli.status.PairReport;
 import io.picsou.cli.status.ParallelQuery;
 import io.picsou.rsm.etcd.internal.failover.SiteStatus;
+import io.picsou.rsm.etcd.internal.failover.StandbyHistory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -19,6 +21,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -34,7 +37,7 @@ import picocli.CommandLine.Spec;
     description = {
       "Reports which side is the primary, how old the copy is, and whether it would survive the loss of any one worker.",
       "It needs no JMX, works while a side is down, and changes nothing. The exit code is 1 if a side"
-          + " does not answer, a task does not run, or the copy is missing, incomplete or too old."
+          + " does not answer or is not one cluster, a task does not run, or the copy is missing, incomplete, too old or of another history."
     })
 final class PairStatusCommand implements Callable<Integer> {
   @Mixin private PairFile file;
@@ -67,6 +70,8 @@ final class PairStatusCommand implements Callable<Integer> {
   /** The response of a side's etcd cluster or workers. */
   private sealed interface Response {}
 
+  private record Problem(String text) implements Response {}
+
   private record OfEtcd(Side side, SiteStatus status) implements Response {}
 
   private record OfWorkers(Side side, Side source, Map<ConnectorRole, RegisteredConnector> found)
@@ -80,6 +85,7 @@ final class PairStatusCommand implements Callable<Integer> {
     Map<String, Callable<List<Response>>> queries = new LinkedHashMap<>();
     for (Side side : pair.sides()) {
       queries.put("The etcd cluster of " + side, () -> askEtcd(pair, workers, side));
+      queries.put("The members of " + side, () -> asProblem(SplitCheck.problem(side)));
       queries.put("The Connect cluster of " + side, () -> askWorkers(pair, workers, side));
     }
     ParallelQuery query = new ParallelQuery(Duration.ofSeconds(timeoutSeconds));
@@ -107,6 +113,37 @@ final class PairStatusCommand implements Callable<Integer> {
     }
   }
 
+  private static List<Response> asProblem(Optional<String> text) {
+    return text.<Response>map(Problem::new).stream().toList();
+  }
+
+  /**
+   * An idle primary that has gone back in time sends no entry at which the sink could notice that.
+   */
+  private List<String> historyProblems(ConnectMirror given) throws InterruptedException {
+    Pair pair = given.pair();
+    Callable<List<String>> check =
+        () -> {
+          try (PairSession session =
+              new PairSession(
+                  pair,
+                  new PairWorkers(pair, login, line -> {}),
+                  line -> {},
+                  Duration.ZERO,
+                  null)) {
+            ConnectMirror link = session.logNames().current(given, /* sourceIsLost= */ true);
+            return new StandbyHistory(
+                    session.site(link, link.from()), session.site(link, link.to()), session)
+                .findDivergence(/* comparesKeys= */ false).stream().flatMap(String::lines).toList();
+          }
+        };
+    ParallelQuery query = new ParallelQuery(Duration.ofSeconds(timeoutSeconds));
+    List<String> problems =
+        new ArrayList<>(query.run(Map.of("The etcd cluster of " + given.from(), check)));
+    problems.addAll(query.unreachable());
+    return problems;
+  }
+
   private static List<Response> askWorkers(Pair pair, PairWorkers workers, Side side)
       throws InterruptedException {
     List<Response> responses = new ArrayList<>();
@@ -116,11 +153,14 @@ final class PairStatusCommand implements Callable<Integer> {
     return responses;
   }
 
-  private PairReport report(Pair pair, List<Response> responses, List<String> problems) {
+  private PairReport report(Pair pair, List<Response> responses, List<String> problems)
+      throws InterruptedException {
     Map<Side, SiteStatus> sites = new HashMap<>();
     for (Response each : responses) {
       if (each instanceof OfEtcd etcd) {
         sites.put(etcd.side(), etcd.status());
+      } else if (each instanceof Problem problem) {
+        problems.add(problem.text());
       }
     }
     List<Side> primaries =
@@ -137,6 +177,9 @@ final class PairStatusCommand implements Callable<Integer> {
     ConnectMirror link = linkFrom(pair, primaries.get(0));
     SiteStatus copy = sites.get(link.to());
     if (copy != null) {
+      if (copy.isStandby() && sites.containsKey(link.from())) {
+        problems.addAll(historyProblems(link));
+      }
       checkCopy(link, copy, problems);
     }
     Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);

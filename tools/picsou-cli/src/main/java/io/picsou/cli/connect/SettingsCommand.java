@@ -4,6 +4,7 @@ import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.rsm.etcd.EtcdConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -69,6 +70,9 @@ final class SettingsCommand implements Callable<Integer> {
               ConnectMirror.ACK_QUORUM);
     }
     Set<String> omitted = new TreeSet<>();
+    if (!mirror.isSetInFile(ConnectorRole.ETCD_SOURCE, EtcdConfig.HISTORY_PROOF)) {
+      omitted.add(EtcdConfig.HISTORY_PROOF + "=true");
+    }
     for (ConnectorRole role : ConnectorRole.values()) {
       Map<String, String> settings = new TreeMap<>();
       for (Map.Entry<String, String> each : mirror.settings(role).entrySet()) {

@@ -1,5 +1,6 @@
 package io.picsou.cli.connect;
 
+import io.picsou.cli.connect.check.SplitCheck;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.failover.RescueOptions;
 import io.picsou.rsm.etcd.internal.failover.Executor;
@@ -47,6 +48,7 @@ final class StartCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ConnectMirror wanted = arguments.mirror(false);
+    SplitCheck.require(wanted.pair(), null);
     Request.Replicate request =
         new Request.Replicate(
             replace ? Consent.REPLACE : Consent.NONE,

@@ -128,8 +128,14 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
    * in use at a time.
    */
   Page.Reader pages(long revision, ByteString fromSuffix, Predicate<ByteString> filter) {
+    return pages(KeyIntervals.ofPrefixes(List.of(prefix)), revision, fromSuffix, filter);
+  }
+
+  /** Like {@link #pages(long, ByteString, Predicate)}, for some of the mirrored keys. */
+  Page.Reader pages(
+      KeyIntervals selected, long revision, ByteString fromSuffix, Predicate<ByteString> filter) {
     KeyInterval remaining = new KeyInterval(prefix.concat(fromSuffix), ByteString.EMPTY);
-    KeyIntervals keys = KeyIntervals.ofPrefixes(List.of(prefix)).within(remaining);
+    KeyIntervals keys = selected.within(remaining);
     return pages.at(revision, keys, false, prefix.size(), filter);
   }
 

@@ -14,6 +14,7 @@ import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.keys.KeyInterval;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.time.Duration;
@@ -44,6 +45,12 @@ public final class MirrorCheck implements AutoCloseable {
   private static final long PROGRESS_INTERVAL_KEYS = 1_000;
 
   private final KeyRange range;
+  private final KeyIntervals sourceKeys;
+  private final KeyIntervals targetKeys;
+
+  /** The checkpoint to compare at, or null for that of the target's only writer. */
+  private final ByteString sinkCheckpoint;
+
   private final MirrorContext context;
   private final ClusterClient source;
   private final ClusterClient target;
@@ -61,8 +68,30 @@ public final class MirrorCheck implements AutoCloseable {
    * @param stop is polled often. Once it returns true, {@link #run} fails soon.
    */
   public MirrorCheck(MirrorSettings settings, BooleanSupplier stop) {
+    this(settings, KeyIntervals.ALL, null, stop);
+  }
+
+  /**
+   * Creates a comparison for one log of the connectors.
+   *
+   * @param log the setting {@code rsm.id}
+   * @param keys the keys that the log replicates
+   * @param stop is polled often. Once it returns true, {@link #run} fails soon.
+   */
+  public static MirrorCheck ofLog(
+      MirrorEnd source, MirrorEnd target, String log, KeyIntervals keys, BooleanSupplier stop) {
+    ByteString checkpoint = new SinkKeys(EtcdConfig.DEFAULT_APPLIED_PREFIX, log).checkpoint();
+    return new MirrorCheck(
+        new MirrorSettings(source, target, "", "", false), keys, checkpoint, stop);
+  }
+
+  private MirrorCheck(
+      MirrorSettings settings, KeyIntervals keys, ByteString sinkCheckpoint, BooleanSupplier stop) {
     settings.check();
     this.range = settings.range();
+    this.sourceKeys = keys.within(KeyInterval.ofPrefix(range.prefix()));
+    this.targetKeys = keys.within(KeyInterval.ofPrefix(range.toPrefix()));
+    this.sinkCheckpoint = sinkCheckpoint;
     this.context = new MirrorContext(stop, line -> {});
     this.source = new ClusterClient(settings.source(), context, range.prefix());
     this.target = new ClusterClient(settings.target(), context, range.toPrefix());
@@ -88,8 +117,8 @@ public final class MirrorCheck implements AutoCloseable {
       }
       pause(
           deadline,
-          "revision %d of the source or revision %d of the target was compacted, and no mirror is running"
-              .formatted(revision(), targetRevision));
+          "revision %d of the source or revision %d of the target was compacted, and no %s is running"
+              .formatted(revision(), targetRevision, sinkCheckpoint == null ? "mirror" : "link"));
       awaitRevisions();
     }
   }
@@ -121,18 +150,21 @@ public final class MirrorCheck implements AutoCloseable {
    * else why there is no such pair at present.
    */
   private String readRevisions() throws InterruptedException {
-    RangeRequest key = RangeRequest.newBuilder().setKey(range.stateKeys().checkpoint()).build();
+    RangeRequest key =
+        RangeRequest.newBuilder()
+            .setKey(sinkCheckpoint == null ? range.stateKeys().checkpoint() : sinkCheckpoint)
+            .build();
     RangeResponse response = target.range("reading the checkpoint", key);
     targetRevision = response.getHeader().getRevision();
+    if (sinkCheckpoint != null) {
+      return readSinkRevision(response.getKvsList());
+    }
     KeyValue stored = Requests.firstKey(response);
     MirrorCheckpoint checkpoint = MirrorWriter.parse(stored, range);
     List<KeyValue> sinks =
         Standbys.sinkCheckpoints(target, EtcdConfig.DEFAULT_APPLIED_PREFIX, targetRevision);
     if (checkpoint == null || hasTakenOver(sinks, stored)) {
-      revision = appliedBySink(sinks);
-      return revision > 0
-          ? null
-          : "the sink is still applying a snapshot or a large entry, or no readable key has its source revision";
+      return readSinkRevision(sinks);
     }
     if (!checkpoint.complete()) {
       throw RsmException.fatal(
@@ -142,6 +174,13 @@ public final class MirrorCheck implements AutoCloseable {
     return checkpoint.partial()
         ? "the target has only a part of a large transaction, and no mirror is running"
         : null;
+  }
+
+  private String readSinkRevision(List<KeyValue> sinks) throws InterruptedException {
+    revision = appliedBySink(sinks);
+    return revision > 0
+        ? null
+        : "the sink is still applying a snapshot or a large entry, or no readable key has its source revision";
   }
 
   /**
@@ -195,8 +234,8 @@ public final class MirrorCheck implements AutoCloseable {
       throws InterruptedException {
     MergeCursor comparison =
         new MergeCursor(
-            source.pages(sourceRevision, nextSuffix, range::containsSuffix),
-            target.pages(targetRevision, nextSuffix, range::containsSuffix));
+            source.pages(sourceKeys, sourceRevision, nextSuffix, range::containsSuffix),
+            target.pages(targetKeys, targetRevision, nextSuffix, range::containsSuffix));
     while (comparison.advance()) {
       context.checkStopped();
       if (sourceRevision == CURRENT_REVISION

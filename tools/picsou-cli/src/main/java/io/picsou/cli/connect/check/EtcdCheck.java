@@ -28,6 +28,7 @@ final class EtcdCheck {
     try (KvClient etcd = new KvClient(side.etcd().config(), TIMEOUT)) {
       Probes.count(etcd, "reading all keys", "");
       Probes.write(etcd, EtcdConfig.DEFAULT_APPLIED_PREFIX);
+      SplitCheck.problem(side).map(Finding::error).ifPresent(findings::add);
       if (source) {
         addUnmatchedPrefixes(etcd, mirror, findings);
       } else {

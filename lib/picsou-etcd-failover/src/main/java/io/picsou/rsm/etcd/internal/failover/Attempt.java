@@ -3,6 +3,7 @@ package io.picsou.rsm.etcd.internal.failover;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Observation;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
@@ -147,17 +148,25 @@ final class Attempt implements AutoCloseable {
     void run() throws InterruptedException;
   }
 
-  /** A wait for replication also fails if another command fences the target, which is no error. */
+  /**
+   * A wait for replication also fails if another command fences the target, or if the sink reaches
+   * another history. Both need a new plan.
+   */
   private Outcome awaitUnlessOvertaken(Wait wait) throws InterruptedException {
     try {
       wait.run();
       return Outcome.DONE;
     } catch (RsmException e) {
-      if (e.retriable() || !targetStore.read(null).state().isPromoted()) {
+      if (e.retriable() || !hasEndedReplication(targetStore.read(null).state())) {
         throw e;
       }
       return Outcome.STALE;
     }
+  }
+
+  private static boolean hasEndedReplication(ClusterState target) {
+    return target.isPromoted()
+        || (target.checkpoint() != null && target.checkpoint().hasDiverged());
   }
 
   @Override

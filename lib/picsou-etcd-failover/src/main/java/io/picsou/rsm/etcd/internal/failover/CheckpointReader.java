@@ -14,6 +14,7 @@ import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.snapshot.RestoreGuard;
+import io.picsou.rsm.etcd.internal.timeline.AppliedHistory;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 
@@ -55,8 +56,14 @@ record CheckpointReader(Site site, Site peer, long revision) {
 
   private Checkpoint ofSink(KeyValue stored) throws InterruptedException {
     SinkKeys keys = site.sinkKeys(stored.getKey());
+    AppliedHistory history =
+        AppliedHistory.read(site.etcd(), keys, stored.getModRevision(), revision);
+    boolean diverged = history != null && history.diverged();
+    // The marker of another history says nothing about this copy.
     SinkPosition.Source source =
-        peer == null ? SinkPosition.Source.UNREADABLE : SinkPosition.Source.read(peer.etcd(), keys);
+        peer == null || diverged
+            ? SinkPosition.Source.UNREADABLE
+            : SinkPosition.Source.read(peer.etcd(), keys);
     SinkPosition position = SinkPosition.read(site.etcd(), revision, keys, stored, source);
     Completeness completeness =
         switch (position.state()) {
@@ -71,7 +78,7 @@ record CheckpointReader(Site site, Site peer, long revision) {
         position.revision(),
         stored.getModRevision(),
         null,
-        sourceLog(keys, source.marker(), position.sequence()),
+        diverged ? SourceLog.DIVERGED : sourceLog(keys, source.marker(), position.sequence()),
         position.link());
   }
 

@@ -6,12 +6,14 @@ import io.picsou.rsm.etcd.internal.planner.Differences;
 import io.picsou.rsm.etcd.internal.planner.Observation;
 import io.picsou.rsm.etcd.internal.planner.Plan;
 import io.picsou.rsm.etcd.internal.planner.Planner;
+import io.picsou.rsm.etcd.internal.planner.Refusal;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Fulfills requests: it observes two sites, asks the {@link Planner}, and runs the steps in an
@@ -128,8 +130,22 @@ public final class Executor {
     checkSteps(request, preview(request));
   }
 
+  /** Resuming a link can lead to a snapshot, which would delete what the source has lost. */
+  private void checkHistory(List<Step> steps) throws InterruptedException {
+    if (steps.contains(new Step.ResumeConnectors())
+        && !steps.contains(new Step.CreateConnectors())) {
+      Optional<String> problem =
+          new StandbyHistory(source(), target(), context.operator())
+              .findDivergence(/* comparesKeys= */ true);
+      if (problem.isPresent()) {
+        throw new RefusedException(Refusal.SOURCE_OUTDATED, problem.get());
+      }
+    }
+  }
+
   /** Fails if the replication or the target does not allow the steps. */
   private void checkSteps(Request request, List<Step> steps) throws InterruptedException {
+    checkHistory(steps);
     context.replication().checkPlan(request, steps);
     if (steps.contains(new Step.FinishPromotion())) {
       context.promotionCheck().check(request, observer.last().target());
@@ -149,6 +165,7 @@ public final class Executor {
       context.operator().say(Explanations.state(source(), observed.source()));
     }
     context.operator().say(Explanations.state(target(), observed.target()));
+    checkHistory(steps);
     context.replication().checkPlan(request, steps);
     if (steps.contains(new Step.FinishPromotion())) {
       context.promotionCheck().report(request, observed.target());

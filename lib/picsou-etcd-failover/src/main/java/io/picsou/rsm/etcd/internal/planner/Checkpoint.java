@@ -36,7 +36,9 @@ public record Checkpoint(
     /** The log was renumbered for a snapshot of that cluster, which the sink has not finished. */
     RENUMBERED,
     /** A source connector or a mirror has recorded that the cluster was restored from a backup. */
-    RESTORED
+    RESTORED,
+    /** The sink has stopped at an entry of another history. It applies no further entry. */
+    DIVERGED
   }
 
   /** Whether the cluster holds a state that its source has had. */
@@ -55,6 +57,11 @@ public record Checkpoint(
    * @param scope the keys that the mirror reads in the source
    */
   public record Origin(String clusterId, List<String> addresses, Scope scope) {}
+
+  /** Returns whether the sink has stopped for good, because its source has another history. */
+  public boolean hasDiverged() {
+    return sourceLog == SourceLog.DIVERGED;
+  }
 
   /** Returns whether the copy is known to be incomplete, so false for {@code UNKNOWN}. */
   public boolean isIncomplete() {

@@ -263,6 +263,7 @@ public record ClusterState(
     }
     // Without a recorded link, the revision of a sink's checkpoint is only an estimate.
     return checkpoint.sourceLog() == SourceLog.RESTORED
+        || checkpoint.hasDiverged()
         || (laterRevision && checkpoint.link().isKnown());
   }
 

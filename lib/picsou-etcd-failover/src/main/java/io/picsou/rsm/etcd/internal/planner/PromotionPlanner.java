@@ -164,7 +164,9 @@ final class PromotionPlanner {
     }
     List<Step> steps = new ArrayList<>();
     if (target.role() == Role.STANDBY) {
-      if (connectors.atTarget() == Presence.UNREACHABLE && !allowIncomplete) {
+      if (connectors.atTarget() == Presence.UNREACHABLE
+          && !allowIncomplete
+          && (target.checkpoint() == null || !target.checkpoint().hasDiverged())) {
         return Plan.refuse(Refusal.CANNOT_DRAIN);
       }
 
@@ -213,7 +215,9 @@ final class PromotionPlanner {
     if (target.checkpoint() == null) {
       return target.role() == null && connectors.backlog().received() > 0;
     }
-    return target.wasFilledBy(connectors.link()) && !mayCarryOtherHistory();
+    return target.wasFilledBy(connectors.link())
+        && !target.checkpoint().hasDiverged()
+        && !mayCarryOtherHistory();
   }
 
   /**
@@ -237,7 +241,9 @@ final class PromotionPlanner {
     if (connectors.atTarget() == Presence.BOTH && !target.wasFilledBy(connectors.link())) {
       return Refusal.TARGET_OUTDATED;
     }
-    return target.checkpoint() != null && received > target.checkpoint().position()
+    return target.checkpoint() != null
+            && !target.checkpoint().hasDiverged()
+            && received > target.checkpoint().position()
         ? Refusal.UNAPPLIED_ENTRIES
         : null;
   }
@@ -248,6 +254,7 @@ final class PromotionPlanner {
       return false;
     }
     return target.checkpoint().sourceLog() == Checkpoint.SourceLog.RESTORED
+        || target.checkpoint().hasDiverged()
         || (source.isReachable()
             && (!target.followsForCertain(source) || target.isAheadOf(source)));
   }

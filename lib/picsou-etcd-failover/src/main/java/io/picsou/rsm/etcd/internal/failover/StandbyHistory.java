@@ -1,0 +1,143 @@
+package io.picsou.rsm.etcd.internal.failover;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.planner.Checkpoint;
+import io.picsou.rsm.etcd.internal.planner.ClusterState;
+import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.rsm.etcd.internal.scan.MergeCursor;
+import io.picsou.rsm.etcd.internal.timeline.AppliedHistory;
+import io.picsou.rsm.etcd.internal.timeline.TimelineStore;
+import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
+import io.picsou.rsm.etcd.keys.KeyText;
+import io.picsou.rsm.etcd.keys.Page;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/**
+ * Checks that a primary continues the history that a sink has applied to its standby. Unlike the
+ * sink, it needs no further entry for that. It changes nothing.
+ */
+public record StandbyHistory(Site primary, Site standby, Operator operator) {
+  private static final Duration REPLAY_TIMEOUT = Duration.ofSeconds(5);
+
+  /** How many times the check begins if the standby is compacted in the meantime. */
+  private static final int ATTEMPTS = 5;
+
+  /**
+   * Returns the cause and both remedies if the primary has another history.
+   *
+   * @param comparesKeys whether to compare all keys if the digests decide nothing, as after a
+   *     compaction, or with workers of an older release
+   */
+  public Optional<String> findDivergence(boolean comparesKeys) throws InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      try {
+        return findDivergence(new RoleStore(standby).read(null).state(), comparesKeys);
+      } catch (HistoryUnavailableException e) {
+        if (attempt == ATTEMPTS) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private Optional<String> findDivergence(ClusterState state, boolean comparesKeys)
+      throws InterruptedException {
+    if (!state.hasOwnCheckpoint()) {
+      return Optional.empty();
+    }
+    Checkpoint checkpoint = state.checkpoint();
+    // The pair file may have been changed since the copy was made.
+    Scope scope = state.record() == null ? standby.scope() : state.record().scope();
+    AppliedHistory history =
+        AppliedHistory.read(
+            standby.etcd(), standby.sinkKeys(), checkpoint.writtenAt(), state.revision());
+    TimelineStore.Verdict verdict = judge(history, checkpoint, scope);
+    if (verdict == TimelineStore.Verdict.DIVERGED) {
+      return Optional.of(
+          explain(
+              "%s has lost data that %s has: their histories up to revision %d differ, as after a restore or --force-new-cluster"
+                  .formatted(primary.name(), standby.name(), history.revision())));
+    }
+    long revision = history == null ? checkpoint.revision() : history.revision();
+    boolean isComparable =
+        revision > 0
+            && checkpoint.link().isKnown()
+            && checkpoint.completeness() == Checkpoint.Completeness.COMPLETE;
+    if (verdict == TimelineStore.Verdict.CONTINUES || !comparesKeys || !isComparable) {
+      return Optional.empty();
+    }
+    Optional<ByteString> key;
+    try {
+      key = findContradiction(state, scope, revision, /* readsAtCheckpoint= */ true);
+    } catch (HistoryUnavailableException e) {
+      key = findContradiction(state, scope, revision, /* readsAtCheckpoint= */ false);
+    }
+    return key.map(
+        each ->
+            explain(
+                "%s is not a true copy of %s: it differs in key %s. Either %2$s has lost writes, or a client has changed %1$s"
+                    .formatted(standby.name(), primary.name(), KeyText.of(each))));
+  }
+
+  private TimelineStore.Verdict judge(AppliedHistory history, Checkpoint checkpoint, Scope scope)
+      throws InterruptedException {
+    if (history == null) {
+      return TimelineStore.Verdict.UNKNOWN;
+    }
+    if (history.diverged()) {
+      return TimelineStore.Verdict.DIVERGED;
+    }
+    return new TimelineStore(primary.etcd(), standby.sinkKeys(), scope.keys())
+        .judge(
+            history,
+            checkpoint.position(),
+            () -> new ClusterWatch(primary.config().withFastFailover(), null),
+            REPLAY_TIMEOUT);
+  }
+
+  /**
+   * Returns a replicated key that the standby would not have in this form if the histories were
+   * one.
+   */
+  private Optional<ByteString> findContradiction(
+      ClusterState state, Scope scope, long revision, boolean readsAtCheckpoint)
+      throws InterruptedException {
+    Predicate<Page.Item> isForeign =
+        OwnKeys.read(standby, standby.checkpointKey())
+            .or(key -> key.revision() > state.checkpoint().writtenAt());
+    MergeCursor keys =
+        new KeyComparison(primary.withScope(scope), standby.withScope(scope))
+            .at(readsAtCheckpoint ? revision : 0, state.revision());
+    while (keys.advance()) {
+      Page.Item original = keys.sourceItem();
+      Page.Item copy = keys.targetItem();
+      boolean isUnchanged = original == null ? readsAtCheckpoint : original.revision() <= revision;
+      if (!keys.same()
+          && isUnchanged
+          && (copy == null ? staysMissing(keys.suffix(), revision) : !isForeign.test(copy))) {
+        return Optional.of(keys.suffix());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Operators delete a foreign key in the standby so that the sink can apply its next change. */
+  private boolean staysMissing(ByteString key, long revision) throws InterruptedException {
+    KeyValue now = primary.etcd().get("reading " + KeyText.of(key), key, 0);
+    return now.getVersion() > 0 && now.getModRevision() <= revision;
+  }
+
+  private String explain(String cause) {
+    return "%s. To keep the data of %s, run: %s%nTo save it to a rescue file and follow %s, run: %s --replace"
+        .formatted(
+            cause,
+            standby.name(),
+            operator.promoteLostCommand(standby),
+            primary.name(),
+            operator.replicateCommand(primary, standby));
+  }
+}

@@ -1,0 +1,126 @@
+package io.picsou.cli.connect;
+
+import io.picsou.cli.connect.check.SplitCheck;
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.Pair;
+import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.RestLogin;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.failover.SiteStatus;
+import io.picsou.rsm.etcd.internal.failover.StandbyHistory;
+import io.picsou.rsm.etcd.mirror.MirrorCheck;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.TimeUnit;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** {@code picsou connect verify}: whether the standby has exactly the keys that the primary had. */
+@Command(
+    name = "verify",
+    description = {
+      "Compares the keys of the standby with those of the primary at the standby's checkpoint, and prints each key that differs. Clients may keep writing.",
+      "It needs no workers, and changes nothing. The exit code is 1 if a key differs, or if the sides cannot be compared. It does not check the age of the copy."
+    })
+final class PairVerifyCommand implements Callable<Integer> {
+  @Mixin private PairFile file;
+
+  @Option(
+      names = "--give-up",
+      paramLabel = "SECONDS",
+      defaultValue = "120",
+      description = "The longest time to wait without any progress. Default: ${DEFAULT-VALUE}")
+  private long timeoutSeconds;
+
+  @Spec private CommandSpec spec;
+
+  private MirrorCheck comparison;
+  private long differing;
+  private long keysAtProgress = -1;
+  private long progressNanos;
+
+  @Override
+  public Integer call() throws InterruptedException {
+    Pair pair = file.read();
+    SplitCheck.require(pair, null);
+    PrintWriter out = spec.commandLine().getOut();
+    PairWorkers workers = new PairWorkers(pair, new RestLogin(), out::println);
+    try (PairSession session = new PairSession(pair, workers, out::println, Duration.ZERO, null)) {
+      ConnectMirror link = direction(pair, session);
+      Optional<String> divergence =
+          new StandbyHistory(
+                  session.site(link, link.from()), session.site(link, link.to()), session)
+              .findDivergence(/* comparesKeys= */ false);
+      divergence.ifPresent(out::println);
+      compare(link, out);
+      return differing == 0 && divergence.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+    } finally {
+      out.flush();
+    }
+  }
+
+  private static ConnectMirror direction(Pair pair, PairSession session)
+      throws InterruptedException {
+    List<ConnectMirror> links = new ArrayList<>();
+    for (Side side : pair.sides()) {
+      ConnectMirror link =
+          session
+              .logNames()
+              .current(
+                  ConnectMirror.withNewId(pair, pair.other(side), side, false),
+                  /* sourceIsLost= */ true);
+      if (SiteStatus.read(session.site(link, side)).isStandby()) {
+        links.add(link);
+      }
+    }
+    if (links.size() != 1) {
+      throw RsmException.fatal(
+          "%s side is a standby of the other, so they cannot be compared. See: picsou connect status %s"
+              .formatted(links.isEmpty() ? "Neither" : "Each", pair.argument()));
+    }
+    return links.get(0);
+  }
+
+  private void compare(ConnectMirror link, PrintWriter out) throws InterruptedException {
+    try (MirrorCheck check =
+        MirrorCheck.ofLog(
+            link.from().etcd(),
+            link.to().etcd(),
+            link.log(),
+            link.keys().keys(),
+            this::hasStalled)) {
+      comparison = check;
+      check.run(
+          difference -> {
+            out.println(difference);
+            differing++;
+          });
+      out.printf(
+          "%d of %d keys differ between %s and revision %d of %s.%n",
+          differing, check.keys(), link.to(), check.revision(), link.from());
+    } catch (CancellationException e) {
+      throw new RsmException(
+          "The comparison has made no progress for %d s. Check both etcd clusters, or raise --give-up."
+              .formatted(timeoutSeconds),
+          false,
+          e);
+    }
+  }
+
+  private boolean hasStalled() {
+    if (comparison.keys() != keysAtProgress) {
+      keysAtProgress = comparison.keys();
+      progressNanos = System.nanoTime();
+    }
+    return System.nanoTime() - progressNanos > TimeUnit.SECONDS.toNanos(timeoutSeconds);
+  }
+}
