@@ -85,7 +85,8 @@ final class PairStatusCommand implements Callable<Integer> {
     Map<String, Callable<List<Response>>> queries = new LinkedHashMap<>();
     for (Side side : pair.sides()) {
       queries.put("The etcd cluster of " + side, () -> askEtcd(pair, workers, side));
-      queries.put("The members of " + side, () -> asProblem(SplitCheck.problem(side)));
+      queries.put(
+          "A majority of the etcd members of " + side, () -> asProblem(SplitCheck.problem(side)));
       queries.put("The Connect cluster of " + side, () -> askWorkers(pair, workers, side));
     }
     ParallelQuery query = new ParallelQuery(Duration.ofSeconds(timeoutSeconds));

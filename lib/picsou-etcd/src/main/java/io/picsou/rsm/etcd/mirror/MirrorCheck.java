@@ -157,7 +157,11 @@ public final class MirrorCheck implements AutoCloseable {
     RangeResponse response = target.range("reading the checkpoint", key);
     targetRevision = response.getHeader().getRevision();
     if (sinkCheckpoint != null) {
-      return readSinkRevision(response.getKvsList());
+      String problem = readSinkRevision(response.getKvsList());
+      // A source that has gone back in time is compared as it is, which names the keys that it has
+      // lost.
+      revision = Math.min(revision, source.header().getRevision());
+      return problem;
     }
     KeyValue stored = Requests.firstKey(response);
     MirrorCheckpoint checkpoint = MirrorWriter.parse(stored, range);

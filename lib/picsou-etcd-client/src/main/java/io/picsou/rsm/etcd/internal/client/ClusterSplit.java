@@ -5,7 +5,6 @@ import io.etcd.jetcd.api.Member;
 import io.etcd.jetcd.api.MemberListRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.ResponseHeader;
-import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -15,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -23,10 +23,11 @@ import java.util.stream.Collectors;
  * Finds endpoints that should be one etcd cluster, but serve requests as different ones. Stateless.
  */
 public final class ClusterSplit {
-  private static final Duration TIMEOUT = Duration.ofSeconds(2);
-
-  /** How long the other endpoints may take once a majority has answered. */
-  private static final Duration GRACE = Duration.ofMillis(300);
+  /**
+   * Only a cluster whose majority is silent takes this long. A JVM that has just started needs
+   * seconds.
+   */
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   /**
    * The answer of a member that has a quorum.
@@ -46,14 +47,16 @@ public final class ClusterSplit {
   /**
    * Asks all endpoints at once. Those that do not answer in time are left out.
    *
+   * @param grace how long the others may take once half of them have answered
    * @return a clause that names the endpoints of each cluster, and a sentence with the remedy
    */
-  public static Optional<String> find(EtcdConfig config) throws InterruptedException {
+  public static Optional<String> find(EtcdConfig config, Duration grace)
+      throws InterruptedException {
     if (config.endpoints().size() == 1) {
       return Optional.empty();
     }
     Map<View, List<String>> clusters = new LinkedHashMap<>();
-    askAll(config)
+    askAll(config, grace)
         .forEach(
             (endpoint, view) -> {
               View same =
@@ -74,30 +77,26 @@ public final class ClusterSplit {
             + EtcdConfig.ENDPOINTS);
   }
 
-  private static Map<String, View> askAll(EtcdConfig config) throws InterruptedException {
+  private static Map<String, View> askAll(EtcdConfig config, Duration grace)
+      throws InterruptedException {
     int count = config.endpoints().size();
     Map<String, View> views = new ConcurrentHashMap<>();
     Semaphore finished = new Semaphore(0);
     List<Thread> threads = new ArrayList<>();
     try {
       for (int i = 0; i < count; i++) {
-        String endpoint = config.endpoints().get(i);
-        KvClient etcd = new KvClient(config.member(i), TIMEOUT);
-        Thread thread =
-            new Thread(
-                () -> {
-                  ask(etcd, config).ifPresent(view -> views.put(endpoint, view));
-                  finished.release();
-                  etcd.close();
-                },
-                "picsou-member-probe");
+        EtcdConfig member = config.member(i);
+        Thread thread = new Thread(() -> ask(member, views, finished), "picsou-member-probe");
         thread.setDaemon(true);
         thread.start();
         threads.add(thread);
       }
-      int majority = count / 2 + 1;
-      if (finished.tryAcquire(majority, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-        var unused = finished.tryAcquire(count - majority, GRACE.toMillis(), TimeUnit.MILLISECONDS);
+      long deadline = System.nanoTime() + TIMEOUT.toNanos();
+      for (int i = 0; i < count; i++) {
+        long wait = 2 * views.size() >= count ? grace.toNanos() : deadline - System.nanoTime();
+        if (!finished.tryAcquire(wait, TimeUnit.NANOSECONDS)) {
+          break;
+        }
       }
       return new TreeMap<>(views);
     } finally {
@@ -105,33 +104,38 @@ public final class ClusterSplit {
     }
   }
 
-  private static Optional<View> ask(KvClient etcd, EtcdConfig config) {
+  private static void ask(EtcdConfig member, Map<String, View> views, Semaphore finished) {
     RangeRequest read =
         RangeRequest.newBuilder()
-            .setKey(ByteString.copyFromUtf8(config.appliedPrefix()))
+            .setKey(ByteString.copyFromUtf8(member.appliedPrefix()))
             .setCountOnly(true)
             .build();
-    try {
+    try (EtcdMember etcd = new EtcdMember(member, member.endpoints().get(0))) {
       // After this linearizable read, the member's list is up to date.
-      ResponseHeader header = etcd.range("reading the cluster ID", read).getHeader();
-      return Optional.of(new View(header.getClusterId(), header.getMemberId(), members(etcd)));
-    } catch (RsmException | InterruptedException e) {
-      return Optional.empty();
+      ResponseHeader header = etcd.kvAsync().range(read).get().getHeader();
+      views.put(
+          member.endpoints().get(0),
+          new View(header.getClusterId(), header.getMemberId(), members(etcd)));
+    } catch (ExecutionException | InterruptedException e) {
+      // A member that serves no request cannot be mistaken for its cluster.
+    } finally {
+      finished.release();
     }
   }
 
-  private static List<Long> members(KvClient etcd) throws InterruptedException {
-    MemberListRequest request = MemberListRequest.getDefaultInstance();
+  private static List<Long> members(EtcdMember etcd) throws InterruptedException {
     try {
       // A proxy may list itself instead of the members, without an ID.
       return etcd
-          .call("listing the members", request, member -> member.clusterAsync().memberList(request))
+          .clusterAsync()
+          .memberList(MemberListRequest.getDefaultInstance())
+          .get()
           .getMembersList()
           .stream()
           .map(Member::getID)
           .filter(id -> id != 0)
           .toList();
-    } catch (RsmException e) {
+    } catch (ExecutionException e) {
       return List.of();
     }
   }

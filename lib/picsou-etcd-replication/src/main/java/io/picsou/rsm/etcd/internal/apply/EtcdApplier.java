@@ -286,7 +286,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
    * An empty target may be a member that has lost its data, and has formed a cluster of its own.
    */
   private void requireOneCluster() throws InterruptedException {
-    Optional<String> split = ClusterSplit.find(config);
+    Optional<String> split = ClusterSplit.find(config, Duration.ofSeconds(1));
     if (split.isPresent()) {
       throw new RsmException(
           "The sink does not fill an empty target, because " + split.get(), true, null);

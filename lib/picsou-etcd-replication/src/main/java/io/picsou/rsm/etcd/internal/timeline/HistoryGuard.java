@@ -137,10 +137,7 @@ public final class HistoryGuard {
       return false;
     }
     for (Witness witness : lineage.witnesses()) {
-      // The standby's last anchor has proven all earlier writes.
-      boolean matters =
-          witness.modified() > before.timeline().last() && !confirmed.contains(witness);
-      if (matters && witness.contradicts(standby, before.revision())) {
+      if (!confirmed.contains(witness) && witness.contradicts(standby, before, writtenAt)) {
         return isIncomplete();
       }
       confirmed.add(witness);

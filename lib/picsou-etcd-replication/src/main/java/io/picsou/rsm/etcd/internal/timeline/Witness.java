@@ -44,13 +44,22 @@ record Witness(ByteString key, long created, long modified, int checksum) {
     }
   }
 
-  /** Returns whether a complete copy of a source revision differs from what the source had then. */
-  boolean contradicts(EtcdCaller standby, long revision) throws InterruptedException {
-    if (created > revision) {
+  /**
+   * Returns whether a complete copy lacks a write that the source made between the copy's last
+   * anchor and its checkpoint.
+   *
+   * @param writtenAt the mod revision of that checkpoint. A newer value is a foreign write
+   */
+  boolean contradicts(EtcdCaller standby, AppliedHistory history, long writtenAt)
+      throws InterruptedException {
+    boolean hasValue = modified <= history.revision();
+    long written = hasValue ? modified : created;
+    if (written <= history.timeline().last() || written > history.revision()) {
       return false;
     }
     KeyValue copy = standby.get("comparing a key with the source", key, 0);
-    return copy.getVersion() == 0 || (modified <= revision && checksumOf(copy) != checksum);
+    return copy.getVersion() == 0
+        || (hasValue && copy.getModRevision() <= writtenAt && checksumOf(copy) != checksum);
   }
 
   @Override
