@@ -246,6 +246,12 @@ public final class EtcdCluster implements AutoCloseable {
     restartAll(all());
   }
 
+  /** Starts a killed member as a cluster of its own, which keeps the data and the cluster ID. */
+  public void forceNewCluster(int member) {
+    launch(member, "--force-new-cluster");
+    awaitReady(member);
+  }
+
   /** Kills a member's process with SIGKILL and waits until it is gone. */
   public void kill(int member) {
     servers.process(member).close();

@@ -107,6 +107,13 @@ final class ModelSource {
         .toList();
   }
 
+  /** The current keys of an interval. */
+  List<KeyValue> range(KeyInterval interval) {
+    return history.lastEntry().getValue().keys().values().stream()
+        .filter(each -> interval.contains(each.getKey()))
+        .toList();
+  }
+
   /** Keys at a revision, a few on each page. */
   Page.Reader pages(KeyIntervals wanted, long revision, int size) {
     List<Page.Item> found =

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import io.picsou.cli.Picsou;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import java.io.PrintWriter;
@@ -23,6 +24,8 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Failover with real etcd clusters, and a {@link FakeConnectMirror} instead of Kafka Connect.
@@ -101,6 +104,52 @@ class FailoverCommandIT {
     operator.connect(0, "failover", "b", "--lost");
     a.restartAll(0);
     assertThat(operator.connect(1, "status")).contains("The primary is b.", "a is not a standby");
+  }
+
+  @Test
+  void verifyNamesTheReplicatedKeysThatDiffer() throws Exception {
+    Files.writeString(pair, Files.readString(pair) + "etcd.exclude.prefixes=/local/\n");
+    assertThat(operator.connect(1, "verify")).contains("Neither side is a standby");
+    try (EtcdClient primary = a.client(0);
+        EtcdClient standby = b.client(0)) {
+      primary.put("/local/a", "1");
+      primary.put("/gone", "1");
+      clients.writeTo(a);
+      operator.connect(0, "start", "a", "b");
+      assertThat(operator.connect(0, "verify")).startsWith("0 of ");
+      standby.delete("/gone");
+      standby.put("/extra", "1");
+      assertThat(operator.connect(1, "verify"))
+          .contains("/gone is missing", "/extra is in the target only", "2 of ");
+    }
+  }
+
+  @ParameterizedTest(name = "with digests: {0}")
+  @ValueSource(booleans = {true, false})
+  void aLinkIsNotResumedAfterThePrimaryHasLostWrites(boolean proves) throws Exception {
+    Files.writeString(pair, Files.readString(pair) + "etcd.history.proof=" + proves + "\n");
+    operator.connect(0, "start", "a", "b");
+    Path backup = directory.resolve("backup");
+    Etcdctl.save(a, backup);
+    try (EtcdClient primary = a.client(0)) {
+      primary.put("/lost", "1");
+    }
+    operator.connect(0, "start", "a", "b");
+    operator.connect(0, "stop");
+    a.restore(backup, true);
+    try (EtcdClient primary = a.client(0)) {
+      for (int i = 0; i < 20; i++) {
+        primary.put("/new" + i, "1");
+      }
+      long revision = primary.revision();
+      assertThat(operator.connect(1, "start", "a", "b"))
+          .contains(proves ? "their histories" : "/lost", "--lost", "--replace")
+          .doesNotContain("started");
+      assertThat(operator.connect(1, "failover", "b")).contains("--lost").doesNotContain("started");
+      assertThat(primary.revision()).isEqualTo(revision);
+    }
+    assertThat(operator.connect(0, "start", "a", "b", "--replace"))
+        .contains("/lost", "rescue file");
   }
 
   @Test

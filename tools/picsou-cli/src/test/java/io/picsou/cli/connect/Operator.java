@@ -40,7 +40,7 @@ public final class Operator {
   public String connect(int exitCode, String command, String... more) {
     List<String> all = new ArrayList<>(List.of("connect", command, pair.toString()));
     all.addAll(List.of(more));
-    if (!command.equals("stop") && !command.equals("status")) {
+    if (!List.of("stop", "status", "verify").contains(command)) {
       all.add("--rescue-dir=" + pair.getParent());
     }
     Output output = new Output();

@@ -14,6 +14,7 @@ import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.rest.RestSecurity;
 import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.config.RecordSettings;
+import io.picsou.rsm.etcd.EtcdConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -182,6 +183,20 @@ class WorkerCheckTest {
     assertThat(quorum(Map.of(ConnectMirror.ACK_QUORUM, "standard"))).isEqualTo("standard");
     unknown = ConnectMirror.ACK_QUORUM;
     assertThat(quorum(Map.of())).isNull();
+  }
+
+  private String proof(Map<String, String> file) throws InterruptedException {
+    return AcceptedSettings.negotiate(workers, link(file), ConnectorRole.ETCD_SOURCE)
+        .settings()
+        .get(EtcdConfig.HISTORY_PROOF);
+  }
+
+  @Test
+  void sourcesProveTheirHistoryUnlessTheFileOrThePluginObjects() throws InterruptedException {
+    assertThat(proof(Map.of())).isEqualTo("true");
+    assertThat(proof(Map.of(EtcdConfig.ON_RESTORE, "snapshot"))).isNull();
+    unknown = EtcdConfig.HISTORY_PROOF;
+    assertThat(proof(Map.of())).isNull();
   }
 
   @Test
