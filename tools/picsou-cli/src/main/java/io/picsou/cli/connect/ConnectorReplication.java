@@ -143,7 +143,10 @@ final class ConnectorReplication implements Replication {
     Connectors drainable =
         observed.withBacklog(
             backlog(sending, drain == null ? 0 : drain.reconciler().received(), target));
-    return !has(receiving, ConnectorRole.PICSOU_SOURCE) || Planner.drains(source, target, drainable)
+    boolean hasDiverged = target.checkpoint() != null && target.checkpoint().hasDiverged();
+    return hasDiverged
+            || !has(receiving, ConnectorRole.PICSOU_SOURCE)
+            || Planner.drains(source, target, drainable)
         ? drainable
         : observed.withBacklog(backlog(sending, lastReceived(target), target));
   }

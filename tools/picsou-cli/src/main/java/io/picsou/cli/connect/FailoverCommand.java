@@ -1,5 +1,6 @@
 package io.picsou.cli.connect;
 
+import io.picsou.cli.connect.check.SplitCheck;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
@@ -84,6 +85,7 @@ final class FailoverCommand implements Callable<Integer> {
       if (lost && !rescue.dryRun()) {
         session.drainRequests().sendEarly(link);
       }
+      SplitCheck.require(pair, lost ? old : null);
       Executor executor = session.executor(link, rescue.directory(), allowIncomplete);
       Promotions promotions = new Promotions(List.of(executor), session);
       boolean repeated = false;

@@ -77,6 +77,11 @@ final class PairSession implements Operator, AutoCloseable {
   void contactAll() {
     FirstContact round = new FirstContact();
     pair.sides().forEach(side -> workers.at(side).contact(round));
+    contactEtcd();
+  }
+
+  /** Contacts only the etcd members. */
+  void contactEtcd() {
     for (Side side : pair.sides()) {
       try {
         etcd(side);
@@ -155,7 +160,7 @@ final class PairSession implements Operator, AutoCloseable {
         direction.pair().log(pair.other(side)));
   }
 
-  private EtcdConnection etcd(Side side) {
+  EtcdConnection etcd(Side side) {
     return clusters.computeIfAbsent(
         side, each -> new EtcdConnection(each, isLost(each), etcdContact, out));
   }

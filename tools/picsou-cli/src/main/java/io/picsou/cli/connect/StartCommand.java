@@ -1,5 +1,6 @@
 package io.picsou.cli.connect;
 
+import io.picsou.cli.connect.check.SplitCheck;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.failover.RescueOptions;
 import io.picsou.cli.process.ProgressOutput;
@@ -48,6 +49,7 @@ final class StartCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ConnectMirror wanted = arguments.mirror(false);
+
     Request.Replicate request =
         new Request.Replicate(
             replace ? Consent.REPLACE : Consent.NONE,
@@ -55,6 +57,7 @@ final class StartCommand implements Callable<Integer> {
             discardedEpoch);
     try (ProgressOutput out = options.begin();
         PairSession session = options.open(wanted.pair(), out, null, rescue.dryRun())) {
+      SplitCheck.require(wanted.pair(), null);
       Scope scope = wanted.keys();
       if (!scope.equals(Scope.ALL)) {
         session.say("The pair replicates " + scope + " only.");

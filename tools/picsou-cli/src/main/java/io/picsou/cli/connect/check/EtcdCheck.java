@@ -28,6 +28,7 @@ final class EtcdCheck {
       KvClient etcd = connection.client();
       Probes.count(etcd, "reading all keys", "");
       Probes.write(etcd, EtcdConfig.DEFAULT_APPLIED_PREFIX);
+      SplitCheck.problem(side).map(Finding::error).ifPresent(findings::add);
       if (source) {
         addUnmatchedPrefixes(etcd, mirror, findings);
       } else {

@@ -32,6 +32,8 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
   private volatile String lastFailure = "no response";
 
   /** These are null until the members have answered or timed out. */
+  private MirrorEnd ordered;
+
   private EtcdConfig config;
 
   private KvClient client;
@@ -95,10 +97,17 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
       }
       Map<String, String> settings = new HashMap<>(end.settings());
       settings.put(EtcdConfig.ENDPOINTS, String.join(",", endpoints));
-      config = new MirrorEnd(settings, end.names()).config();
+      ordered = new MirrorEnd(settings, end.names());
+      config = ordered.config();
       client = new KvClient(config, FirstContact.LONG_TIMEOUT);
     }
     return config;
+  }
+
+  /** Returns the unparsed form of {@link #config}. */
+  public MirrorEnd end() throws InterruptedException {
+    config();
+    return ordered;
   }
 
   /**
@@ -109,7 +118,7 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
   public KvClient client() throws InterruptedException {
     config();
     if (outage != null) {
-      throw new RsmException(outage, true, null);
+      throw new RsmException("etcd %s: %s".formatted(this, outage), true, null);
     }
     return client;
   }
