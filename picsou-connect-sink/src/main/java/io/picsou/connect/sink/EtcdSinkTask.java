@@ -8,6 +8,7 @@ import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.etcd.internal.apply.StandbyApplier;
 import io.picsou.rsm.etcd.internal.drain.DrainResponder;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
+import io.picsou.rsm.etcd.internal.readiness.PeriodicRequest;
 import io.picsou.rsm.etcd.internal.readiness.StandbyHealth;
 import io.picsou.rsm.etcd.internal.records.DrainReport;
 import io.picsou.rsm.etcd.internal.records.LinkId;
@@ -86,11 +87,18 @@ public final class EtcdSinkTask extends ApplierSinkTask {
   /** While a command asks for a drain, looks for the end of the partition and reports it. */
   @Override
   void afterBatch() throws InterruptedException {
-    String request = drain == null ? "" : drain.request();
+    if (drain == null) {
+      return;
+    }
+    String request = drain.request();
     if (!request.equals(drainRequest)) {
       drainRequest = request;
       isDrained = false;
       end.begin();
+      drain.alert();
+    }
+    if (drain.isAlert()) {
+      context.timeout(PeriodicRequest.FAST_PERIOD.toMillis());
     }
     if (request.isEmpty() || isDrained || log.partition() == null) {
       return;

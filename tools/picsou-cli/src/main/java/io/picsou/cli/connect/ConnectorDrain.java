@@ -5,7 +5,6 @@ import static io.picsou.cli.connect.pair.ConnectorRole.ETCD_SOURCE;
 import static io.picsou.cli.connect.pair.ConnectorRole.PICSOU_SINK;
 import static io.picsou.cli.connect.pair.ConnectorRole.PICSOU_SOURCE;
 import static io.picsou.cli.connect.planner.Action.Operation.RESUME;
-import static io.picsou.cli.connect.planner.Action.Operation.STOP;
 
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
@@ -112,9 +111,16 @@ record ConnectorDrain(
           "an interrupted handover has drained the topics, and its connectors must stay stopped");
     }
     try {
+      // Earlier reports do not cover what has arrived since.
+      standby.requestReports();
       Result result =
           reconciler.run(
-              new Goal.Drained(sinkSettings(), lastAtSource, /* isFinal= */ false, timeout),
+              new Goal.Drained(
+                  sinkSettings(),
+                  found.get(ETCD_SINK).runsAllTasks(),
+                  lastAtSource,
+                  /* isFinal= */ false,
+                  timeout),
               standby);
       if (lastAtSource > reconciler.received()) {
         workers.say(
@@ -126,8 +132,10 @@ record ConnectorDrain(
       return Result.failed(
           "Cannot drain the topic at %s: %s".formatted(link.to().name(), e.getMessage()));
     } finally {
-      if (reconciler.hasSent(new Call(STOP, PICSOU_SOURCE))) {
-        resume(PICSOU_SOURCE);
+      for (ConnectorRole role : link.rolesAt(link.to())) {
+        if (reconciler.mayHaveLeftStopped(role)) {
+          resume(role);
+        }
       }
     }
   }

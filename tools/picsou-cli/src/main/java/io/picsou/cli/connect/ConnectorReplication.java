@@ -484,12 +484,7 @@ final class ConnectorReplication implements Replication {
       found.putAll(sending.found());
     }
     drain = new ConnectorDrain(workers, session.reconciler(link), link, found, session.timeout());
-    boolean mayReceive = drain.begin() || !session.drainRequests().isQuietSinceEarlyRequest();
-    if (mayReceive) {
-      // The reports would not cover what arrives from now on.
-      session.drainRequests().withdraw();
-    }
-    return mayReceive;
+    return drain.begin() || !session.drainRequests().isQuietSinceEarlyRequest();
   }
 
   @Override

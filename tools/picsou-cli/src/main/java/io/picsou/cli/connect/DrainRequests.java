@@ -14,7 +14,8 @@ import java.util.Map;
 
 /**
  * Keeps the {@link DrainRequest} of a session. A failover sends it before it has planned anything,
- * so that the sink answers while the command waits for the lost side. Not thread-safe.
+ * which alerts the tasks while the command waits for the lost side. Only the answers to a later
+ * request count. Not thread-safe.
  */
 final class DrainRequests {
   private final PairSession session;

@@ -127,7 +127,9 @@ record Handover(
     // checkpoint.
     Result result =
         reconciler.run(
-            new Goal.Drained(sinkSettings, lastAtSource, /* isFinal= */ true, timeout), standby);
+            new Goal.Drained(
+                sinkSettings, sink.runsAllTasks(), lastAtSource, /* isFinal= */ true, timeout),
+            standby);
     if (result.verdict() == Verdict.FAILED) {
       throw failure(link, result.reason());
     }

@@ -97,11 +97,10 @@ final class Reconciler {
     }
   }
 
-  /**
-   * Whether a change was sent for the last goal. It may have taken effect even if it has failed.
-   */
-  boolean hasSent(Call change) {
-    return changes.contains(change);
+  /** Whether the last goal has ended after a stop. That may take effect even if it has failed. */
+  boolean mayHaveLeftStopped(ConnectorRole role) {
+    return changes.lastIndexOf(new Call(Action.Operation.STOP, role))
+        > changes.lastIndexOf(new Call(Action.Operation.RESUME, role));
   }
 
   /** Returns the last entry that was seen at the standby's side during the last goal. */

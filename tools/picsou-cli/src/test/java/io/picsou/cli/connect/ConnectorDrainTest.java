@@ -137,7 +137,45 @@ class ConnectorDrainTest {
     model = new LinkModel(FILE);
 
     assertThat(drain().verdict()).isEqualTo(Verdict.UNVERIFIED);
-    assertThat(model.slowRequests()).isEmpty();
+    assertThat(model.changes()).isZero();
+  }
+
+  @Test
+  void entriesThatHaveExpiredUnappliedFailTheDrain() throws InterruptedException {
+    model.setCut(false);
+    model.write();
+    model.setCut(true);
+    model.expireReceived();
+
+    assertThat(drain().reason()).contains("The standby has received 11 entries");
+  }
+
+  @Test
+  void reportsFromBeforeTheDrainDoNotCount() throws InterruptedException {
+    assertThat(drain()).isEqualTo(Action.REACHED);
+    inject(Fault.STALLED_SINK);
+    model.write();
+    model.receiveWithoutCommit(0);
+
+    assertThat(drain().verdict()).isEqualTo(Verdict.FAILED);
+  }
+
+  @Test
+  void equalOffsetsDoNotEndTheWaitForAnOldSinkThatWasJustStarted() throws InterruptedException {
+    model = new LinkModel(FILE);
+    model.write();
+    model.settle();
+    model.delayCommits(PICSOU_SOURCE);
+    model.write();
+    model.setCut(true);
+    model.crash(PICSOU_SOURCE);
+    inject(Fault.OLD_PLUGINS);
+    inject(Fault.LOST_TASKS);
+    IntStream.range(0, 3)
+        .forEach(partition -> model.takeOffline(partition, Duration.ofSeconds(15)));
+
+    assertThat(drain().verdict()).isEqualTo(Verdict.UNVERIFIED);
+    assertThat(model.checkpoint()).isEqualTo(model.received());
   }
 
   @Test

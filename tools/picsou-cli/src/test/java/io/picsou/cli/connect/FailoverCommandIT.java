@@ -207,6 +207,19 @@ class FailoverCommandIT {
   }
 
   @Test
+  void aDisasterFailoverTakesTheLockOfAHangingCommandAndKeepsItWhileTheSinkStarts() {
+    operator.connect(0, "start", "a", "b");
+    operator.connect(0, "stop");
+    try (EtcdClient standby = b.client(0)) {
+      standby.put("picsou/applied/lock/a", "v1");
+    }
+
+    assertThat(operator.connect(0, "failover", "b", "--lost"))
+        .contains("Interrupted another command", "Clients may write")
+        .doesNotContain("lost its lock");
+  }
+
+  @Test
   void theSnapshotOfAWipedPrimaryIsNotDrained() throws Exception {
     operator.connect(0, "start", "a", "b");
     operator.connect(0, "stop");

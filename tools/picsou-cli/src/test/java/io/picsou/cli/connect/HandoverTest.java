@@ -510,7 +510,6 @@ class HandoverTest {
       drain.begin();
       long lastAtSource = drain.findEndOfSourceTopic();
       long received = model.received();
-      model.requestReports();
       assertThat(drain.finish(model, lastAtSource).verdict())
           .as("%s", model.output())
           .isNotEqualTo(Verdict.FAILED);

@@ -148,6 +148,10 @@ final class LinkModel implements Standby {
     return running.contains(role);
   }
 
+  void expireReceived() {
+    topics.get(topic(ETCD_SINK)).forEach(Set::clear);
+  }
+
   void useOldPlugins() {
     canReport = false;
   }

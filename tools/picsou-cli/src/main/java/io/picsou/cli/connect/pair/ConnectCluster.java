@@ -199,7 +199,13 @@ public final class ConnectCluster {
   public boolean allDefine(String name, Map<String, String> settings, String key)
       throws InterruptedException {
     for (ConnectCluster worker : answeringWorkers()) {
-      if (!worker.send(validation(name, settings), VALIDATION_TIMEOUT).definesSetting(key)) {
+      Request request = validation(name, settings);
+      RestResponse response = worker.send(request, REQUEST_TIMEOUT);
+      if (response.isServerError()) {
+        // Unlike a gateway that blocks validations, this may pass, and must not count as an answer.
+        requireSuccess(request, response);
+      }
+      if (!response.definesSetting(key)) {
         return false;
       }
     }

@@ -31,9 +31,6 @@ public final class ConnectorPlanner {
   /** A source task fails 20 s after it has found that its partition does not exist. */
   private static final Duration FIRST_RECORD_TIMEOUT = Duration.ofSeconds(30);
 
-  /** A worker may create Kafka clients for each request for offsets. */
-  private static final Duration OFFSETS_INTERVAL = Duration.ofSeconds(1);
-
   private final LinkState state;
   private final Journal journal;
 
@@ -128,7 +125,9 @@ public final class ConnectorPlanner {
         && !journal.has(COMMIT_OFFSETS, role)) {
       return Optional.of(new Call(COMMIT_OFFSETS, role));
     }
-    return Optional.of(pollOffsets(role, "every replica to write to its partition of the topic"));
+    return Optional.of(
+        new Lifecycle(role, state, journal)
+            .pollOffsets("every replica to write to its partition of the topic"));
   }
 
   private Optional<Action> awaitAllTasks(Goal.Healthy goal) {
@@ -156,13 +155,7 @@ public final class ConnectorPlanner {
                       + " just returned from a crash, picsou connect stop and start give it tasks.")
                   .formatted(goal.timeout().toSeconds())));
     }
-    return Optional.of(pollOffsets(PICSOU_SOURCE, "the link to deliver an entry"));
-  }
-
-  private Action pollOffsets(ConnectorRole source, String subject) {
-    return journal.has(READ_OFFSETS, source)
-            && !journal.after(READ_OFFSETS, source).hasLasted(OFFSETS_INTERVAL)
-        ? new Wait(subject)
-        : new Call(READ_OFFSETS, source);
+    return Optional.of(
+        new Lifecycle(PICSOU_SOURCE, state, journal).pollOffsets("the link to deliver an entry"));
   }
 }

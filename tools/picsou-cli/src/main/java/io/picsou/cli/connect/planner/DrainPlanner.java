@@ -96,10 +96,12 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
       return Optional.empty();
     }
     // The checkpoint alone would not do, because a sink defers entries without changes.
+    if (unfinished().isEmpty()) {
+      return Optional.of(new Call(REQUEST_REPORTS, ETCD_SINK));
+    }
+    String subject = "the link to deliver the entries up to " + goal.expected();
     return Optional.of(
-        unfinished().isEmpty()
-            ? new Call(REQUEST_REPORTS, ETCD_SINK)
-            : new Wait("the link to deliver the entries up to " + goal.expected()));
+        isBlind() ? lifecycle(PICSOU_SOURCE).pollOffsets(subject) : new Wait(subject));
   }
 
   private Optional<Action> closeTopic() {
@@ -119,6 +121,10 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
       return Optional.empty();
     }
     List<Integer> empty = partitionsIn(State.EMPTY);
+    if (empty.size() == partitions() && !journal.has(READ_OFFSETS, PICSOU_SOURCE)) {
+      // Entries may have expired before the sink applied them.
+      return Optional.of(new Call(READ_OFFSETS, PICSOU_SOURCE));
+    }
     return Optional.of(
         empty.isEmpty()
             ? Action.REACHED
@@ -161,13 +167,13 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
             .get(PICSOU_SOURCE)
             .equals(Collections.nCopies(partitions(), state.checkpoint()))
         && state.connectors().get(PICSOU_SOURCE).isStopped()
-        && journal.first().connectors().get(ETCD_SINK).runsAllTasks()
+        && goal.sinkWasRunning()
         && !state.hasLostWorker();
   }
 
   private Optional<Action> readOffsets() {
     Lifecycle receivers = lifecycle(PICSOU_SOURCE);
-    return receivers.stop().or(() -> receivers.once(READ_OFFSETS));
+    return receivers.stop().or(() -> receivers.after(STOP).once(READ_OFFSETS));
   }
 
   /**

@@ -71,11 +71,17 @@ public sealed interface Goal {
    * The standby has applied all entries in its topic. The receivers may be left stopped.
    *
    * @param sinkSettings the settings that the sink gets if it needs a repair
+   * @param sinkWasRunning whether all its tasks ran before the command changed anything
    * @param expected the last entry in the primary's topic, or 0. The link gets time to deliver it
    * @param isFinal whether the receivers are stopped first, so that no entry can follow
    * @param timeout the longest time to wait without progress
    */
-  record Drained(Map<String, String> sinkSettings, long expected, boolean isFinal, Duration timeout)
+  record Drained(
+      Map<String, String> sinkSettings,
+      boolean sinkWasRunning,
+      long expected,
+      boolean isFinal,
+      Duration timeout)
       implements Goal {
     @Override
     public List<ConnectorRole> roles() {

@@ -5,6 +5,7 @@ import static io.picsou.cli.connect.planner.Action.Operation.CHECK_ORPHANED;
 import static io.picsou.cli.connect.planner.Action.Operation.CONFIGURE;
 import static io.picsou.cli.connect.planner.Action.Operation.DELETE;
 import static io.picsou.cli.connect.planner.Action.Operation.DELETE_BACKUP;
+import static io.picsou.cli.connect.planner.Action.Operation.READ_OFFSETS;
 import static io.picsou.cli.connect.planner.Action.Operation.RESTART_FAILED;
 import static io.picsou.cli.connect.planner.Action.Operation.RESTORE;
 import static io.picsou.cli.connect.planner.Action.Operation.RESUME;
@@ -17,11 +18,15 @@ import io.picsou.cli.connect.planner.Action.Result;
 import io.picsou.cli.connect.planner.Action.Wait;
 import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.cli.rest.RegisteredConnector.Task;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 
 /** Plans the changes of one connector. Each method returns nothing once its work is done. */
 record Lifecycle(ConnectorRole role, LinkState state, Journal journal) {
+  /** A worker may create Kafka clients for each request for offsets. */
+  private static final Duration OFFSETS_INTERVAL = Duration.ofSeconds(1);
+
   Optional<Action> restore() {
     return connector() == null && hasBackup()
         ? once(RESTORE, state.backups().get(role).settings())
@@ -138,6 +143,14 @@ record Lifecycle(ConnectorRole role, LinkState state, Journal journal) {
         && (connector() == null || connector().settings().equals(backup.settings()));
   }
 
+  /** Reads a source's offsets again, or waits for the subject until that is due. */
+  Action pollOffsets(String subject) {
+    return journal.has(READ_OFFSETS, role)
+            && !journal.after(READ_OFFSETS, role).hasLasted(OFFSETS_INTERVAL)
+        ? new Wait(subject)
+        : new Call(READ_OFFSETS, role);
+  }
+
   /** Returns the call, unless the journal has it already. */
   Optional<Action> once(Operation operation, Map<String, String> settings) {
     return journal.has(operation, role)
@@ -149,7 +162,7 @@ record Lifecycle(ConnectorRole role, LinkState state, Journal journal) {
     return once(operation, Map.of());
   }
 
-  private Lifecycle after(Operation operation) {
+  Lifecycle after(Operation operation) {
     return new Lifecycle(role, state, journal.after(operation, role));
   }
 

@@ -40,7 +40,7 @@ final class Attempt implements AutoCloseable {
     this.catchUp = context.catchUp();
     this.targetStore = context.observer().store(Side.TARGET);
     this.promoter = new Promoter(context, request);
-    this.lock = new ConnectorLock(context);
+    this.lock = new ConnectorLock(context, request);
   }
 
   Outcome run(Step step) throws InterruptedException {

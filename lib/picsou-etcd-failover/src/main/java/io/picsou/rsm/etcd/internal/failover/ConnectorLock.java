@@ -1,7 +1,9 @@
 package io.picsou.rsm.etcd.internal.failover;
 
+import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
 import io.picsou.rsm.etcd.internal.promotion.Ownership;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.Map;
@@ -13,10 +15,15 @@ import java.util.stream.Stream;
  * clusters. Not thread-safe.
  */
 final class ConnectorLock implements Replication.Lock {
+  /** How long a disaster failover lets another command finish, which may hang at the lost side. */
+  private static final Duration GRACE = Duration.ofSeconds(5);
+
   private final Context context;
+  private final boolean isUrgent;
   private final Map<Side, Ownership> held = new EnumMap<>(Side.class);
 
-  ConnectorLock(Context context) {
+  ConnectorLock(Context context, Request request) {
+    this.isUrgent = request instanceof Request.PromoteLost;
     this.context = context;
   }
 
@@ -31,10 +38,17 @@ final class ConnectorLock implements Replication.Lock {
       if (held.containsKey(side)) {
         continue;
       }
-      Ownership ownership = new Ownership(site(side).config(), site(side).checkpointKey());
+      Ownership ownership =
+          new Ownership(
+              site(side).config(), site(side).sinkKeys().lock(), isUrgent ? "v1 lost" : "v1");
       held.put(side, ownership);
+      if (isUrgent && !ownership.awaitVacancy(GRACE) && ownership.evictOtherKind()) {
+        context.operator().say("Interrupted another command that was changing the connectors.");
+      }
       if (!context.acquireOrAwait(
-          ownership, context.observer().store(side).unchanged(), "changing the role of")) {
+          ownership,
+          context.observer().store(side).unchanged(),
+          "changing the link to " + site(side).name())) {
         return false;
       }
     }

@@ -24,10 +24,10 @@ record Context(
     PromotionCheck promotionCheck) {
 
   /**
-   * Acquires an ownership in the target. Returns false if a condition does not hold, or once
-   * another owner has ended.
+   * Acquires an ownership. Returns false if a condition does not hold, or once another owner has
+   * ended.
    *
-   * @param activity what an owner does to the target, for messages
+   * @param activity what an owner does, for messages
    */
   boolean acquireOrAwait(Ownership ownership, List<Compare> conditions, String activity)
       throws InterruptedException {
@@ -35,13 +35,12 @@ record Context(
       return true;
     }
     if (ownership.isTaken()) {
-      operator.say(
-          "Another command is %s %s. Waiting for it to end.".formatted(activity, target.name()));
+      operator.say("Another command is %s. Waiting for it to end.".formatted(activity));
       if (!ownership.awaitVacancy(timeout)) {
         throw RsmException.fatal(
-            ("Another command is still %s %s after %d s. Let it finish or stop it, then repeat"
+            ("Another command is still %s after %d s. Let it finish or stop it, then repeat"
                     + " this command.")
-                .formatted(activity, target.name(), timeout.toSeconds()));
+                .formatted(activity, timeout.toSeconds()));
       }
     }
     return false;

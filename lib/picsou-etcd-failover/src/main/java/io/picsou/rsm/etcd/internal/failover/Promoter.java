@@ -96,7 +96,9 @@ final class Promoter {
     }
     ownership = new Ownership(target.config(), promoting.upstream().checkpoint());
     return context.acquireOrAwait(
-        ownership, List.of(Requests.writtenAt(stored.key(), stored.writtenAt())), "promoting");
+        ownership,
+        List.of(Requests.writtenAt(stored.key(), stored.writtenAt())),
+        "promoting " + target.name());
   }
 
   /** Gives up the ownership, if this command has it. */

@@ -30,6 +30,7 @@ public final class Ownership implements AutoCloseable {
 
   private final EtcdConfig config;
   private final ByteString key;
+  private final ByteString value;
   private final KvClient etcd;
   private LeaderLease renewal;
   private long acquiredAt = -1;
@@ -39,8 +40,14 @@ public final class Ownership implements AutoCloseable {
 
   /** Creates an instance for the range that has the given checkpoint, without contacting etcd. */
   public Ownership(EtcdConfig config, ByteString checkpointKey) {
+    this(config, LeaseKeys.of(checkpointKey, config.appliedPrefix()).promotion("owner"), "v1");
+  }
+
+  /** Creates an instance for another exclusive right. The value says what the owner does. */
+  public Ownership(EtcdConfig config, ByteString key, String value) {
     this.config = config;
-    this.key = LeaseKeys.of(checkpointKey, config.appliedPrefix()).promotion("owner");
+    this.key = key;
+    this.value = ByteString.copyFromUtf8(value);
     this.etcd = new KvClient(config, Promotion.TIMEOUT);
   }
 
@@ -54,8 +61,7 @@ public final class Ownership implements AutoCloseable {
     long lease = new LeaseClient(etcd).grant(LeaderLease.TTL);
     // If the lease expires, its replacement holds no key, so the ownership stays lost.
     renewal = new LeaderLease(config, lease, LeaderLease.TTL);
-    PutRequest.Builder put =
-        PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFromUtf8("v1")).setLease(lease);
+    PutRequest.Builder put = PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease);
     try {
       etcd.call(
           "becoming the owner of the promotion",
@@ -92,6 +98,18 @@ public final class Ownership implements AutoCloseable {
       Thread.sleep(POLL_INTERVAL.toMillis());
     }
     return true;
+  }
+
+  /**
+   * Ends the ownership of a command that has stored another value. Returns false if there is none.
+   */
+  public boolean evictOtherKind() throws InterruptedException {
+    TxnRequest eviction =
+        TxnRequest.newBuilder()
+            .addCompare(Requests.value(key, Compare.CompareResult.NOT_EQUAL, value))
+            .addSuccess(Requests.delete(key))
+            .build();
+    return etcd.call("taking over a lock", eviction).getSucceeded();
   }
 
   /** Returns whether any command is the owner. */

@@ -9,6 +9,7 @@ import io.picsou.rsm.etcd.internal.readiness.PeriodicRequest;
 import io.picsou.rsm.etcd.internal.records.DrainReport;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import java.time.Duration;
 
 /**
  * Polls the standby for a {@link DrainRequest}, and stores the reports of one partition. It writes
@@ -17,6 +18,11 @@ import io.picsou.rsm.etcd.internal.request.Requests;
 public final class DrainResponder implements AutoCloseable {
   /** The sink's setting that enables reports. Plugins that cannot report do not define it. */
   public static final String SETTING = "etcd.drain.reports";
+
+  /**
+   * A command usually repeats its request within this time, and clients then wait for the answer.
+   */
+  private static final Duration ALERT_TIME = Duration.ofSeconds(15);
 
   private record Answer(String request, DrainReport report) {}
 
@@ -48,6 +54,17 @@ public final class DrainResponder implements AutoCloseable {
   /** Returns a text that identifies the current request. It is empty if there is none. */
   public String request() {
     return request;
+  }
+
+  /** Looks for further requests more often for a while. Call it for each new request. */
+  public void alert() {
+    poller.speedUpFor(ALERT_TIME);
+    poller.runSoon();
+  }
+
+  /** Whether the task should look at {@link #request} more often too. */
+  public boolean isAlert() {
+    return poller.isFast();
   }
 
   /** Stores a report soon, unless its request has been replaced by then. */

@@ -3,6 +3,7 @@ package io.picsou.rsm.etcd.internal.readiness;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -18,6 +19,9 @@ public final class PeriodicRequest implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(PeriodicRequest.class);
   private static final long PERIOD_MILLIS = 1_000;
 
+  /** The period after {@link #speedUpFor}. */
+  public static final Duration FAST_PERIOD = Duration.ofMillis(100);
+
   /** The pause after a refusal, so that a missing permission does not flood etcd's log. */
   private static final long REFUSED_MILLIS = 30_000;
 
@@ -30,6 +34,7 @@ public final class PeriodicRequest implements AutoCloseable {
   private final String consequence;
   private final BlockingQueue<Boolean> wakeUps = new ArrayBlockingQueue<>(1);
   private volatile boolean closed;
+  private volatile long fastUntilNanos = System.nanoTime();
   private boolean refused;
 
   private PeriodicRequest(EtcdConfig config, String consequence) {
@@ -56,13 +61,23 @@ public final class PeriodicRequest implements AutoCloseable {
     wakeUps.offer(true);
   }
 
+  /** Shortens the period for a while. */
+  public void speedUpFor(Duration time) {
+    fastUntilNanos = System.nanoTime() + time.toNanos();
+  }
+
+  public boolean isFast() {
+    return System.nanoTime() - fastUntilNanos < 0;
+  }
+
   private void repeat(Job job) {
     try {
       while (!closed) {
         attempt(job);
         long pauseMillis =
             (refused ? REFUSED_MILLIS : PERIOD_MILLIS) - System.currentTimeMillis() % PERIOD_MILLIS;
-        wakeUps.poll(pauseMillis, TimeUnit.MILLISECONDS);
+        wakeUps.poll(
+            isFast() && !refused ? FAST_PERIOD.toMillis() : pauseMillis, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

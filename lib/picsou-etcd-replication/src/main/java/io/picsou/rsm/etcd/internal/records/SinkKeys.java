@@ -132,6 +132,11 @@ public record SinkKeys(String prefix, String log) {
     return key("intact/" + replica + "/");
   }
 
+  /** Returns the key that a command holds while it changes the log's connectors. */
+  public ByteString lock() {
+    return key("lock/");
+  }
+
   /** Returns the key by which a command asks the sink where its partitions end. */
   public ByteString drainRequest() {
     return key("drain/");
