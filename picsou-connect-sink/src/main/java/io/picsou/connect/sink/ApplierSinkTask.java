@@ -282,6 +282,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     OptionalLong offset = search.nextOffset(applied + 1, nanoTime.getAsLong());
     if (offset.isEmpty()) {
       if (log.skipToSnapshot()) {
+        search.reset();
         return State.APPLYING;
       }
       LOG.warn(

@@ -137,6 +137,24 @@ class ApplierSinkTaskTest {
     assertThat(target.applied).isEqualTo(101);
   }
 
+  /** After a handover, a topic begins with entries that precede its first snapshot. */
+  @Test
+  void seeksBackToAnAppliedSnapshotWhenTheTargetIsWiped() {
+    target.applied = 8;
+    run();
+    worker.append(9, 20);
+    worker.appendStart(21);
+    worker.append(22, 30);
+    worker.rounds(2);
+    for (int wipe = 0; wipe < 2; wipe++) {
+      target.applied = 0;
+      target.setBack = true;
+      worker.rounds(6);
+      assertThat(target.applied).isEqualTo(30);
+      assertThat(target.first).isEqualTo(21);
+    }
+  }
+
   @Test
   void detectsARestoredTargetAfterASnapshot() {
     long start = 1_700_000_000_000_000L;

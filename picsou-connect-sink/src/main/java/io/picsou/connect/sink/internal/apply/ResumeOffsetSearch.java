@@ -47,6 +47,13 @@ public final class ResumeOffsetSearch {
   private long firstSequence;
   private long firstOffset;
   private boolean firstBeginsLog;
+
+  /**
+   * Whether records since the last seek were applied. A wiped target may need a snapshot among
+   * them.
+   */
+  private boolean consumed;
+
   private long previousOffset = Long.MAX_VALUE;
 
   /**
@@ -87,8 +94,9 @@ public final class ResumeOffsetSearch {
     sequenceOffsets = true;
   }
 
-  /** Ends the search, because the log now continues where the target stopped. */
+  /** Ends the search, because the target can apply the next record. */
   public void reset() {
+    consumed = true;
     offsetsPerEntry = 1;
     searchedFarEnough = false;
     targetIsBehind = false;
@@ -102,7 +110,7 @@ public final class ResumeOffsetSearch {
    */
   public OptionalLong nextOffset(long entry, long nowNanos) {
     wanted = entry;
-    if (firstSequence > wanted && (searchedFarEnough || firstOffset == 0)) {
+    if (!consumed && firstSequence > wanted && (searchedFarEnough || firstOffset == 0)) {
       return OptionalLong.empty();
     }
     long offset =
@@ -150,6 +158,7 @@ public final class ResumeOffsetSearch {
   }
 
   private OptionalLong seek(long offset, long nowNanos) {
+    consumed = false;
     firstRecord = null;
     seeking = true;
     seekNanos = nowNanos;
