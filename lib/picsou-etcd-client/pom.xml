@@ -105,6 +105,9 @@
         </configuration>
       </plugin>
       <plugin>
+        <artifactId>maven-failsafe-plugin</artifactId>
+      </plugin>
+      <plugin>
         <!-- The etcd cluster fixture, for the tests of other modules. -->
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

@@ -248,7 +248,9 @@ public final class EtcdCluster implements AutoCloseable {
 
   /** Starts a killed member as a cluster of its own, which keeps the data and the cluster ID. */
   public void forceNewCluster(int member) {
-    launch(member, "--force-new-cluster");
+    // The other members would shut down if they could reach it, and learned of their removal.
+    launch(
+        member, "--force-new-cluster", "--listen-peer-urls=http://127.0.0.1:" + LocalPorts.next());
     awaitReady(member);
   }
 

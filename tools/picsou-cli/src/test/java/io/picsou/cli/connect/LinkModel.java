@@ -16,6 +16,7 @@ import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.rest.ConnectClient.Request;
 import io.picsou.cli.rest.RestResponse;
+import io.picsou.rsm.etcd.EtcdConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -75,6 +76,7 @@ final class LinkModel {
       settings.put(role, link(file).settings(role));
       offsets.put(role, new TreeMap<>());
     }
+    settings.get(ConnectorRole.ETCD_SOURCE).put(EtcdConfig.HISTORY_PROOF, "true");
   }
 
   /** Returns the link as a pair file describes it. */

@@ -94,6 +94,7 @@ class SettingsCommandTest {
             "consumer.override.max.poll.records",
             "consumer.override.max.partition.fetch.bytes",
             "etcd.snapshot.interval.ms",
+            "etcd.history.proof",
             "etcd.forward.applied",
             "etcd.foreign.keys");
     made.keySet().removeAll(others);
