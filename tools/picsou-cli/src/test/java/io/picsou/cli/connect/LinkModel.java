@@ -20,6 +20,7 @@ import io.picsou.cli.rest.ConnectClient.Request;
 import io.picsou.cli.rest.RestResponse;
 import io.picsou.rsm.etcd.internal.drain.DrainResponder;
 import io.picsou.rsm.etcd.internal.records.DrainReport;
+import io.picsou.rsm.etcd.EtcdConfig;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -97,6 +98,7 @@ final class LinkModel implements Standby {
       settings.put(role, link(file).settings(role));
       offsets.put(role, new TreeMap<>());
     }
+    settings.get(ConnectorRole.ETCD_SOURCE).put(EtcdConfig.HISTORY_PROOF, "true");
   }
 
   /** Returns the link as a pair file describes it. */
