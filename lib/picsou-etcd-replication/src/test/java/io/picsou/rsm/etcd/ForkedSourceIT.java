@@ -3,11 +3,14 @@ package io.picsou.rsm.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.ObjectArrays;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -62,8 +65,9 @@ class ForkedSourceIT {
 
   private void write(int member, String prefix, int keys) {
     try (EtcdClient client = from.client(member)) {
-      await().ignoreExceptions().until(() -> client.revision() > 0);
-      for (int i = 0; i < keys; i++) {
+      // A write that is forwarded to a leader which was just killed times out.
+      await().ignoreExceptions().untilAsserted(() -> client.put(prefix + 0, "1"));
+      for (int i = 1; i < keys; i++) {
         client.put(prefix + i, "1");
       }
     }
@@ -127,5 +131,40 @@ class ForkedSourceIT {
     survivor.start();
     awaitKey("/new19");
     assertThat(survivor.failure()).isNull();
+  }
+
+  @Test
+  void aCompactionUpToTheLastAnchorNeedsNoSnapshot() {
+    copy.close();
+    String[] withoutHeartbeats =
+        ObjectArrays.concat(PROOF, new String[] {EtcdConfig.HEARTBEAT_INTERVAL, "0"}, String.class);
+    copy = copy.with(from, 1, to, withoutHeartbeats).start();
+    await().ignoreExceptions().until(() -> !sourceHas("picsou/applied/heartbeat/a"));
+    write(1, "/last", 1);
+    try (EtcdClient source = from.client(1)) {
+      await()
+          .until(
+              () ->
+                  source.get("picsou/applied/timeline/a").getModRevision() == source.revision()
+                      && checkpoint() == source.revision() - 1);
+      copy.close();
+      source.compact(source.revision());
+    }
+    write(1, "/new", 1);
+
+    copy.start();
+
+    awaitKey("/new0");
+    assertThat(checkpoint()).isLessThan(SourceFact.RENUMBERED);
+  }
+
+  private boolean sourceHas(String key) {
+    try (EtcdClient source = from.client(1)) {
+      return source.count(key) > 0;
+    }
+  }
+
+  private long checkpoint() {
+    return Long.parseLong(target.content().get("picsou/applied/a"));
   }
 }

@@ -15,7 +15,7 @@ import java.util.function.IntSupplier;
  */
 public final class AnchorWriter {
   /** More timelines than a restore can lose that the replicas accept. */
-  private static final long SKIPPED_TIMELINES = 1_000_000;
+  static final long SKIPPED_TIMELINES = 1_000_000;
 
   private final TimelineStore store;
   private final HistoryProver prover;
@@ -24,7 +24,7 @@ public final class AnchorWriter {
   private long lastConnection = -1;
   private long numberAtConnect;
 
-  /** The unfinished search, or null, and the anchor that it is for. */
+  /** The last search, or null, and its anchor. A write that etcd refuses must not repeat it. */
   private WitnessSearch search;
 
   private Anchor searched;
@@ -120,9 +120,7 @@ public final class AnchorWriter {
     // With another filter, the standby lacks keys for a good reason.
     List<Witness> witnesses =
         old.keys().equals(store.replicated().digest()) ? search.finish() : List.of();
-    TxnRequest write = origin(store, stored, shift, witnesses);
-    search = null;
-    return write;
+    return origin(store, stored, shift, witnesses);
   }
 
   /** Returns the write at whose revision a new digest begins. */

@@ -36,14 +36,22 @@ final class DigestReplay implements AutoCloseable {
   private int digest;
 
   DigestReplay(
-      RevisionWatch watch, SinkKeys keys, KeyIntervals replicated, Anchor anchor, long goal) {
+      RevisionWatch watch,
+      SinkKeys keys,
+      KeyIntervals replicated,
+      KeyValue storedAnchor,
+      long goal) {
     this.watch = watch;
     this.markerKey = keys.snapshotMarker();
     this.appliedPrefix = ByteString.copyFromUtf8(keys.prefix());
     this.replicated = replicated;
-    this.anchor = anchor;
+    this.anchor = Anchor.of(storedAnchor);
     this.goal = goal;
-    this.last = new LastRevision(anchor.timeline().last(), 0);
+    long anchored = anchor.timeline().last();
+    // The anchor's own write keeps the digest, and may be all that a compaction has left.
+    this.last =
+        new LastRevision(
+            storedAnchor.getModRevision() == anchored + 1 ? anchored + 1 : anchored, 0);
     this.digest = anchor.timeline().digest();
   }
 

@@ -140,8 +140,8 @@ public final class HistoryProver implements AutoCloseable {
     try {
       if (!at.equals(replayed)) {
         endReplay();
-        Anchor anchor = store.anchorFor(at.shift(), store.readAnchor(at.revision()));
-        if (anchor == null) {
+        KeyValue anchor = store.readAnchor(at.revision());
+        if (store.anchorFor(at.shift(), anchor) == null) {
           return at;
         }
         replay =

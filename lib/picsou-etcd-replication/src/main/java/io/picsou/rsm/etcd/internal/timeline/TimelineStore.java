@@ -42,7 +42,15 @@ public record TimelineStore(EtcdCaller source, SinkKeys keys, KeyIntervals repli
             .setRevision(revision)
             .setSerializable(revision > 0)
             .build();
-    return Requests.firstKey(source.range(READING, request));
+    try {
+      return Requests.firstKey(source.range(READING, request));
+    } catch (HistoryUnavailableException e) {
+      if (!e.isAhead()) {
+        throw e;
+      }
+      // A proxy may have chosen a member that lags behind the one that serves the watch.
+      return source.get(READING, keys.timeline(), revision);
+    }
   }
 
   /** Returns null unless the key holds an anchor for this log's entries. */
@@ -112,13 +120,19 @@ public record TimelineStore(EtcdCaller source, SinkKeys keys, KeyIntervals repli
       return Verdict.DIVERGED;
     }
     Lineage lineage = new Lineage(head, readLineage(latest.timeline(), 0).timelines(), List.of());
-    if (latest.shift() != shift && lineage.proves(standby)) {
+    // After a restore that lost only heartbeats, other writes may have the standby's last
+    // revisions.
+    boolean followsAcceptedRestore =
+        latest.timeline().number() - standby.timeline().number()
+            > AnchorWriter.SKIPPED_TIMELINES / 2;
+    if (latest.shift() != shift && (followsAcceptedRestore || lineage.proves(standby))) {
       return Verdict.CONTINUES;
     }
     long revision = Math.min(head, standby.revision());
     try {
-      Anchor anchor = anchorFor(shift, readAnchor(revision));
-      if (anchor != null && (latest.shift() == shift || lineage.reaches(standby))) {
+      KeyValue anchor = readAnchor(revision);
+      if (anchorFor(shift, anchor) != null
+          && (latest.shift() == shift || lineage.reaches(standby))) {
         try (DigestReplay replay =
             new DigestReplay(watches.get(), keys, replicated, anchor, revision)) {
           return replay.finish(timeout) == standby.digest() ? Verdict.CONTINUES : Verdict.DIVERGED;
