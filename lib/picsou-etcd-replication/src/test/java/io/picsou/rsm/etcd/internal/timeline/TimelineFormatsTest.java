@@ -44,7 +44,7 @@ class TimelineFormatsTest {
         Lineage::parse,
         random);
     check(
-        new Anchor(number(random) - number(random), "5d0c1f3a", timeline(random)),
+        new Anchor(random.nextLong() >> 5, "5d0c1f3a", timeline(random)),
         Anchor::value,
         TimelineFormatsTest::anchor,
         random);
