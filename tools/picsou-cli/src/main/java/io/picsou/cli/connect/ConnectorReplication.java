@@ -58,6 +58,9 @@ final class ConnectorReplication implements Replication {
   /** This is null until a drain begins. */
   private ConnectorDrain drain;
 
+  /** Whether the drain runs during the quiet period instead of after it. */
+  private boolean expectsQuiet;
+
   /** Whether the operator has been told how complete the drain is. */
   private boolean hasReportedDrain;
 
@@ -484,11 +487,12 @@ final class ConnectorReplication implements Replication {
       found.putAll(sending.found());
     }
     drain = new ConnectorDrain(workers, session.reconciler(link), link, found, session.timeout());
-    return drain.begin() || !session.drainRequests().isQuietSinceEarlyRequest();
+    expectsQuiet = !drain.begin() && session.drainRequests().isQuiet();
+    return !expectsQuiet;
   }
 
   @Override
-  public void finishDrain(Position position) throws InterruptedException {
+  public boolean finishDrain(Position position) throws InterruptedException {
     long lastAtSource =
         lostOffsets == null
             ? 0
@@ -496,6 +500,11 @@ final class ConnectorReplication implements Replication {
                 .map(SourceOffsets::sequence)
                 .reduce(drain.findEndOfSourceTopic(), Math::max);
     Result result = drain.finish(standby(position, drain.found()), lastAtSource);
+    if (expectsQuiet
+        && result.verdict() != Verdict.FAILED
+        && !session.drainRequests().staysQuiet()) {
+      return false;
+    }
     session.drainRequests().withdraw();
     if (result.verdict() == Verdict.REACHED) {
       session.say(
@@ -512,6 +521,7 @@ final class ConnectorReplication implements Replication {
               .formatted(result.reason(), link.to().name()));
     }
     hasReportedDrain = true;
+    return true;
   }
 
   private void warnOfUnverifiedDrain(String reason) {

@@ -52,13 +52,17 @@ final class DrainRequests {
     }
   }
 
-  /** Whether the checkpoint has not moved since the early request, for a whole quiet period. */
-  boolean isQuietSinceEarlyRequest() throws InterruptedException {
-    if (sample == null) {
-      return false;
+  /** Whether there was an early request, and the checkpoint has not moved since. */
+  boolean isQuiet() throws InterruptedException {
+    return sample != null && sample.standby().checkpointWrittenAt() == sample.writtenAt();
+  }
+
+  /** Like {@link #isQuiet}, but first waits until the early request is a whole quiet period old. */
+  boolean staysQuiet() throws InterruptedException {
+    if (sample != null) {
+      time.sleep(sample.takenAt().plus(Replication.QUIET_PERIOD).minus(time.now()));
     }
-    time.sleep(sample.takenAt().plus(Replication.QUIET_PERIOD).minus(time.now()));
-    return sample.standby().checkpointWrittenAt() == sample.writtenAt();
+    return isQuiet();
   }
 
   /** Returns the request for the sink among some registered connectors. It may be unsent. */

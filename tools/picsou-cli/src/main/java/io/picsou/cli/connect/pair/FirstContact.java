@@ -3,6 +3,7 @@ package io.picsou.cli.connect.pair;
 import io.picsou.cli.process.Background;
 import io.picsou.cli.process.Time;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -15,8 +16,11 @@ import java.util.concurrent.atomic.AtomicReference;
  * together. Thread-safe.
  */
 public final class FirstContact {
-  /** How long an address is awaited if another one answers, or if its side is declared lost. */
+  /** How long an address is awaited if another one answers. */
   static final Duration SHORT_TIMEOUT = Duration.ofSeconds(4);
+
+  /** The same for a side that is declared lost, while clients wait for the promotion. */
+  private static final Duration LOST_TIMEOUT = Duration.ofSeconds(3);
 
   /** How long a cluster that the command needs may take for its first answer. */
   static final Duration LONG_TIMEOUT = Duration.ofSeconds(15);
@@ -84,7 +88,7 @@ public final class FirstContact {
 
     /** Returns the first address of the list that answers. It does not wait for later ones. */
     Optional<A> firstAnswering() throws InterruptedException {
-      for (Duration timeout = minTimeout; ; timeout = timeout.plusMillis(STEP_MILLIS)) {
+      for (Duration timeout = firstTimeout(); ; timeout = timeout.plusMillis(STEP_MILLIS)) {
         for (A address : requests.keySet()) {
           if (failure(address, timeout).isEmpty()) {
             return Optional.of(address);
@@ -98,7 +102,7 @@ public final class FirstContact {
 
     /** Returns the addresses that have not answered, with the reasons. */
     Map<A, String> failures() throws InterruptedException {
-      for (Duration timeout = minTimeout; ; timeout = timeout.plusMillis(STEP_MILLIS)) {
+      for (Duration timeout = firstTimeout(); ; timeout = timeout.plusMillis(STEP_MILLIS)) {
         Map<A, String> failures = new LinkedHashMap<>();
         for (A address : requests.keySet()) {
           failures.put(address, failure(address, timeout));
@@ -108,6 +112,10 @@ public final class FirstContact {
           return failures;
         }
       }
+    }
+
+    private Duration firstTimeout() {
+      return isNeeded ? minTimeout : Collections.min(List.of(minTimeout, LOST_TIMEOUT));
     }
 
     private String failure(A address, Duration timeout) throws InterruptedException {

@@ -253,8 +253,7 @@ final class CatchUp {
         Thread.sleep(POLL_MILLIS);
       }
     }
-    replication.finishDrain(this::position);
-    drained = true;
+    drained = replication.finishDrain(this::position);
   }
 
   boolean hasDrained() {

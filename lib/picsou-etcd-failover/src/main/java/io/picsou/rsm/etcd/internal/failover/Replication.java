@@ -135,8 +135,8 @@ public interface Replication {
   default void requireRunning() throws InterruptedException {}
 
   /**
-   * Starts whatever is needed to deliver the entries in transit. Returns false if the target is
-   * known to receive no new writes.
+   * Starts whatever is needed to deliver the entries in transit. Returns false if the caller need
+   * not wait for new writes to end.
    */
   default boolean beginDrain() throws InterruptedException {
     return true;
@@ -145,6 +145,10 @@ public interface Replication {
   /**
    * Waits until the entries in transit are applied. Throws if the target's side has received
    * entries that cannot be applied.
+   *
+   * @return false if new writes have arrived after all, so that the drain must be repeated
    */
-  default void finishDrain(Position applied) throws InterruptedException {}
+  default boolean finishDrain(Position applied) throws InterruptedException {
+    return true;
+  }
 }
