@@ -34,7 +34,7 @@
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-grpc</artifactId>
       <exclusions>
-        <!-- Only its generated gRPC stubs are used (docs/architecture.md), not the Vert.x ones. -->
+        <!-- Only its generated gRPC stubs are used (docs/design/architecture.md), not the Vert.x ones. -->
         <exclusion>
           <groupId>io.vertx</groupId>
           <artifactId>*</artifactId>

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class CaptureToPostgresIT {
   private static final Path WORK = TestFiles.workDirectory(CaptureToPostgresIT.class);
-  private static final Path PAGE = Path.of("..", "docs", "change-data-capture.md");
+  private static final Path PAGE = Path.of("..", "docs", "connectors", "change-data-capture.md");
   private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final List<String> CONNECTORS = List.of("etcd-changes", "etcd-table");
 

@@ -44,7 +44,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ChangeCaptureIT {
   private static final Path WORK = TestFiles.workDirectory(ChangeCaptureIT.class);
   private static final Path PLUGINS = WORK.resolve("plugins");
-  private static final Path PAGE = Path.of("..", "docs", "change-data-capture.md");
+  private static final Path PAGE = Path.of("..", "docs", "connectors", "change-data-capture.md");
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final String STRINGS = "org.apache.kafka.connect.storage.StringConverter";
   private static final String JSON = "org.apache.kafka.connect.json.JsonConverter";

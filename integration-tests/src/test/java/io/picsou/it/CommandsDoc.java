@@ -33,7 +33,7 @@ final class CommandsDoc {
       | --- | --- |
       | `JAVA_HOME` | The Java installation to use, instead of `java` on `PATH`. |
       | `PICSOU_OPTS` | Options for the JVM. They replace the default, which is a heap of 1 GB and the parallel collector. |
-      | `PICSOU_CLASS_PATH` | The jars of [your own](own-state-machine.md) connectors, readers and appliers, separated by colons. |
+      | `PICSOU_CLASS_PATH` | The jars of [your own](../own-state-machine.md) connectors, readers and appliers, separated by colons. |
 
       """;
 
@@ -43,7 +43,7 @@ final class CommandsDoc {
 
       <!-- Generated from the commands' definitions by `make docs`. Do not edit. -->
 
-      These commands run the [simulator](simulator.md), the [Kafka baseline](kafka-baseline.md) and the [benchmarks](benchmark-method.md).
+      These commands run the [simulator](../design/simulator.md), the [Kafka baseline](../kafka-baseline.md) and the [benchmarks](../benchmark-method.md).
       The benchmark commands exist only in a checkout. [Commands](commands.md) lists all others, and the environment variables.
 
       """;
@@ -55,7 +55,7 @@ final class CommandsDoc {
     this.page = new StringBuilder(introduction);
   }
 
-  /** Returns the text of each page by its file name in docs. */
+  /** Returns the text of each page by its file name in docs/reference. */
   static Map<String, String> pages() {
     return Map.of(
         "commands.md", new CommandsDoc(INTRODUCTION).text(/* forDevelopers= */ false),

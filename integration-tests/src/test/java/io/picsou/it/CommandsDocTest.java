@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import picocli.CommandLine.Model.CommandSpec;
 
 class CommandsDocTest {
-  private static final Path DOCS = Path.of("..", "docs");
+  private static final Path DOCS = Path.of("..", "docs", "reference");
 
   @Test
   void thePagesMatchTheCommands() throws IOException {
@@ -23,7 +23,7 @@ class CommandsDocTest {
       }
 
       assertThat(Files.readString(file))
-          .as("docs/%s is out of date: run 'make docs'", page.getKey())
+          .as("docs/reference/%s is out of date: run 'make docs'", page.getKey())
           .isEqualTo(page.getValue());
     }
   }

@@ -33,17 +33,17 @@ final class ConfigurationDoc {
 
       | Connector class | Reads from | Writes to |
       | --- | --- | --- |
-      | `io.picsou.connect.source.EtcdSourceConnector` | an [etcd](etcd.md) cluster | its topic |
-      | `io.picsou.connect.source.FileSourceConnector` | a [log file](log-format.md) | its topic |
-      | `io.picsou.connect.source.AlgorandSourceConnector` | an [Algorand](algorand.md) node | its topic |
-      | `io.picsou.connect.source.ResilientDbSourceConnector` | a [ResilientDB](resilientdb.md) replica | its topic |
+      | `io.picsou.connect.source.EtcdSourceConnector` | an [etcd](connectors/etcd.md) cluster | its topic |
+      | `io.picsou.connect.source.FileSourceConnector` | a [log file](connectors/log-format.md) | its topic |
+      | `io.picsou.connect.source.AlgorandSourceConnector` | an [Algorand](connectors/algorand.md) node | its topic |
+      | `io.picsou.connect.source.ResilientDbSourceConnector` | a [ResilientDB](connectors/resilientdb.md) replica | its topic |
       | `io.picsou.connect.source.RsmSourceConnector` | [your own system](own-state-machine.md) | its topic |
       | `io.picsou.connect.sink.PicsouSinkConnector` | its topic | the link, as senders |
       | `io.picsou.connect.source.PicsouSourceConnector` | the link, as receivers | its topic |
       | `io.picsou.connect.sink.EtcdSinkConnector` | its topic | an etcd cluster |
       | `io.picsou.connect.sink.FileSinkConnector` | its topic | a log file |
       | `io.picsou.connect.sink.RsmSinkConnector` | its topic | your own system |
-      | `io.picsou.connect.source.EtcdCdcSourceConnector` | an etcd cluster | a topic of [change events](change-data-capture.md) in Debezium's envelope |
+      | `io.picsou.connect.source.EtcdCdcSourceConnector` | an etcd cluster | a topic of [change events](connectors/change-data-capture.md) in Debezium's envelope |
 
       ## Rules for every connector
 
@@ -58,7 +58,7 @@ final class ConfigurationDoc {
         `org.apache.kafka.connect.converters.ByteArrayConverter`.
       * Set `header.converter` to `org.apache.kafka.connect.storage.StringConverter`, or keep Connect's default.
       * Sources need the default `errors.tolerance=none`. With `errors.tolerance=all`, sinks skip records
-        that other producers wrote to their topic. A sink [fails](connect-clusters.md#dropped-records) if the
+        that other producers wrote to their topic. A sink [fails](troubleshooting.md#dropped-records) if the
         worker drops records of its log.
       * Sinks must read committed records only: `consumer.override.isolation.level=read_committed`.
       * Sources need the default `transaction.boundary=poll`, because a receiver acknowledges entries when
@@ -68,8 +68,8 @@ final class ConfigurationDoc {
         fails for a typo of up to two characters in a setting that shapes its records, such as `snapshot.mod`. Settings that end in `.ms` are in milliseconds, and those that
         end in `.bytes` are in bytes. An optional setting has its default if it is null, or empty where that is not a valid value.
 
-      [Records and offsets](records.md) describes what the connectors write to Kafka. The
-      [glossary](glossary.md) defines terms such as link, stake and stripe.
+      [Records and offsets](reference/records.md) describes what the connectors write to Kafka. The
+      [glossary](reference/glossary.md) defines terms such as link, stake and stripe.
       """;
 
   private static final String METRICS =

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.w3c.dom.NodeList;
 import org.xml.sax.InputSource;
 
-/** Checks the dependencies between modules, as docs/architecture.md lists them. */
+/** Checks the dependencies between modules, as docs/design/architecture.md lists them. */
 class DependenciesTest {
   private static final JavaClasses CLASSES =
       new ClassFileImporter()

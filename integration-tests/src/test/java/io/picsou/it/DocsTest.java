@@ -133,7 +133,7 @@ class DocsTest {
   }
 
   @ParameterizedTest
-  @CsvSource("docs/change-data-capture.md, 1")
+  @CsvSource("docs/connectors/change-data-capture.md, 1")
   void connectorsAcceptTheSettingsShown(String page, int connectors) throws Exception {
     String text = Files.readString(ROOT.resolve(page)).replace("'\"$PWD\"'", ROOT.toString());
     // CaptureToPostgresIT runs the example of Debezium's sink.

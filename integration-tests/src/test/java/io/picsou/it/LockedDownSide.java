@@ -36,7 +36,7 @@ final class LockedDownSide implements AutoCloseable {
   private static final Pattern ACL =
       Pattern.compile("(?m)^\\| (Topic|Group) \\| `([\\w-]+)` \\| ([\\w, ]+) \\|");
 
-  private static final Path MANUAL = Path.of("..", "docs", "connect-clusters.md");
+  private static final Path MANUAL = Path.of("..", "docs", "guides", "security.md");
   private static final int MEMBERS = Integer.getInteger("picsou.replicas", 1);
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
   private static final Host HOST = new Host("worker", "localhost", List.of());

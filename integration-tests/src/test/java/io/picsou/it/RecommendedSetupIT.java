@@ -95,7 +95,7 @@ class RecommendedSetupIT {
   }
 
   private static Properties recommendedSettings() throws IOException {
-    String page = Files.readString(TestFiles.examples().resolveSibling("docs/operations.md"));
+    String page = Files.readString(TestFiles.examples().resolveSibling("docs/install.md"));
     Matcher block =
         Pattern.compile("worker settings are recommended:\\s+```properties([^`]+)").matcher(page);
     assertThat(block.find()).as("the manual recommends worker settings").isTrue();

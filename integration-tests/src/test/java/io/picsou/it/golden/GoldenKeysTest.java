@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The keys that all releases have stored in etcd. */
 class GoldenKeysTest {
-  private static final Path PAGE = Path.of("..", "docs", "stored-keys.md");
+  private static final Path PAGE = Path.of("..", "docs", "reference", "stored-keys.md");
   private static final String APPLIED = "picsou/applied/";
   private static final SinkKeys LOG = new SinkKeys(APPLIED, "a");
   private static final ByteString MIRROR_CHECKPOINT = bytes("picsou/mirror//shop/");

@@ -51,7 +51,7 @@ class VersionTest {
   }
 
   private static List<Path> docsAndExamples() throws IOException {
-    try (Stream<Path> docs = Files.list(ROOT.resolve("docs"));
+    try (Stream<Path> docs = Files.walk(ROOT.resolve("docs"));
         Stream<Path> examples = Files.walk(ROOT.resolve("examples"))) {
       return Stream.concat(Stream.of(ROOT.resolve("README.md")), Stream.concat(docs, examples))
           .filter(file -> file.toString().matches(".*\\.(md|yaml|xml)"))

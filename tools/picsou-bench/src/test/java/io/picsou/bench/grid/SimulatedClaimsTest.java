@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * The publication's three claims on its own testbed, simulated at some points. Where the simulation
- * differs from a claim, docs/simulator.md says why, and this test says by how much.
+ * differs from a claim, docs/design/simulator.md says why, and this test says by how much.
  */
 @Tag("slow")
 class SimulatedClaimsTest {

@@ -154,7 +154,7 @@ class RandomWalkModelTest {
     private void write(WalkCluster cluster) {
       String key = pick(WalkWorld.KEYS);
       boolean standby = cluster.checkpoints.keySet().stream().anyMatch(key::startsWith);
-      // Only a comparison finds a deletion in a standby, as docs/mirror.md says.
+      // Only a comparison finds a deletion in a standby, as docs/guides/mirror.md says.
       boolean deletion = !standby && random.nextInt(5) < 2;
       if (!standby || random.nextInt(5) == 0) {
         events.add(
