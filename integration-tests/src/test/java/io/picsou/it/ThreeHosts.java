@@ -35,7 +35,7 @@ final class ThreeHosts implements AutoCloseable {
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(30);
 
   /** These only make the brokers smaller. Their timeouts are Kafka's defaults. */
-  private static final Map<String, String> BROKER_SETTINGS =
+  static final Map<String, String> BROKER_SETTINGS =
       Map.of(
           "offsets.topic.num.partitions",
           "3",
