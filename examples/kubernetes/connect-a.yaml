@@ -18,6 +18,8 @@ spec:
   config:
     offset.flush.interval.ms: 5000
     scheduled.rebalance.max.delay.ms: 0
+    metadata.max.age.ms: 5000
+    request.timeout.ms: 10000
     config.storage.replication.factor: -1
     offset.storage.replication.factor: -1
     status.storage.replication.factor: -1

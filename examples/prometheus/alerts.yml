@@ -9,6 +9,7 @@ groups:
         for: 1m
         annotations:
           summary: "The copy of {{ $labels.connector }} is {{ $value | humanizeDuration }} old. A failover now could lose the later writes."
+          runbook: "docs/monitoring.md#picsoucopyold"
 
       # Also for an hour after the metric has disappeared. A worker that loses its Kafka cluster stops all tasks.
       - alert: PicsouCopyAgeUnknown
@@ -18,18 +19,21 @@ groups:
         for: 5m
         annotations:
           summary: "The age of the copy of {{ $labels.connector }} is unknown, because the sink does not run or has no usable heartbeat."
+          runbook: "docs/monitoring.md#picsoucopyageunknown"
 
       - alert: PicsouConnectorFailed
         expr: kafka_connect_failed_tasks > 0
         for: 1m
         annotations:
           summary: "Connector {{ $labels.connector }} has failed. Its status says why."
+          runbook: "docs/monitoring.md#picsouconnectorfailed"
 
       # Connect does not count a task as failed if it fails while the worker builds its clients or converters.
       - alert: PicsouTaskStartFailed
         expr: increase(kafka_connect_task_startup_failures_total[15m]) > 0
         annotations:
           summary: "A task has failed to start on {{ $labels.instance }}. Run picsou status."
+          runbook: "docs/monitoring.md#picsoutaskstartfailed"
 
       # Also for a connector that is stopped or paused. Adapt the pattern if you name the connectors yourself.
       - alert: PicsouConnectorNotRunning
@@ -39,42 +43,49 @@ groups:
         for: 5m
         annotations:
           summary: "Connector {{ $labels.connector }} has no running task."
+          runbook: "docs/monitoring.md#picsouconnectornotrunning"
 
       - alert: PicsouTaskStalled
         expr: picsou_stall_seconds > 60
         for: 1m
         annotations:
           summary: "{{ $labels.connector }} makes no progress in partition {{ $labels.partition }}. The worker's log has the reason."
+          runbook: "docs/monitoring.md#picsoutaskstalled"
 
       - alert: PicsouInstanceDown
         expr: up{job=~"kafka-connect|picsou-mirror"} == 0
         for: 5m
         annotations:
           summary: "Prometheus cannot scrape {{ $labels.instance }}."
+          runbook: "docs/monitoring.md#picsouinstancedown"
 
       - alert: PicsouSinkLags
         expr: picsou_sink_lag_seconds > 60
         for: 5m
         annotations:
           summary: "Sink {{ $labels.connector }} is {{ $value | humanizeDuration }} behind its topic."
+          runbook: "docs/monitoring.md#picsousinklags"
 
       - alert: PicsouReceiverLags
         expr: picsou_receiver_lag_seconds > 60
         for: 5m
         annotations:
           summary: "Receiver {{ $labels.replica }} of link {{ $labels.link }} is {{ $value | humanizeDuration }} behind."
+          runbook: "docs/monitoring.md#picsoureceiverlags"
 
       - alert: PicsouSourceSilent
         expr: picsou_source_seconds_since_success > 60
         for: 5m
         annotations:
           summary: "Source {{ $labels.connector }} gets no response from its log."
+          runbook: "docs/monitoring.md#picsousourcesilent"
 
       - alert: PicsouPeerAway
         expr: picsou_sender_peer_connected == 0
         for: 10m
         annotations:
           summary: "Sender {{ $labels.replica }} of link {{ $labels.link }} cannot reach {{ $labels.peer }}."
+          runbook: "docs/monitoring.md#picsoupeeraway"
 
   # Give the instances of each mirror a job of their own.
   - name: picsou-mirror
@@ -84,21 +95,25 @@ groups:
         for: 1m
         annotations:
           summary: "The copy of {{ $labels.job }} is {{ $value | humanizeDuration }} old. A failover now could lose the later writes."
+          runbook: "docs/monitoring.md#picsoumirrorcopyold"
 
       - alert: PicsouMirrorLags
         expr: picsou_mirror_lag_seconds > 60
         for: 5m
         annotations:
           summary: "Mirror {{ $labels.instance }} is {{ $value | humanizeDuration }} behind its source."
+          runbook: "docs/monitoring.md#picsoumirrorlags"
 
       - alert: PicsouMirrorClusterUnreachable
         expr: picsou_mirror_cluster_unanswered == 1
         for: 5m
         annotations:
           summary: "Mirror {{ $labels.instance }} cannot reach an etcd cluster. Its /readyz says which."
+          runbook: "docs/monitoring.md#picsoumirrorclusterunreachable"
 
       - alert: PicsouMirrorInactive
         expr: sum by (job) (picsou_mirror_phase{phase=~"copying|following"}) == 0
         for: 5m
         annotations:
           summary: "No instance of {{ $labels.job }} is active."
+          runbook: "docs/monitoring.md#picsoumirrorinactive"

@@ -8,6 +8,7 @@ groups:
         for: 10m
         annotations:
           summary: "The standby's revision is {{ $value | humanize }} below the source's, which promotion cannot close."
+          runbook: "docs/monitoring.md#picsourevisiongaptoolarge"
           description: "Restore the standby with etcdutl snapshot restore --bump-revision. The log has the full command."
 
       - alert: PicsouStandbyOutgrowsSource
@@ -17,4 +18,5 @@ groups:
         for: 15m
         annotations:
           summary: "The standby's database uses {{ $value | humanize1024 }}B, more than the source's."
+          runbook: "docs/monitoring.md#picsoustandbyoutgrowssource"
           description: "Compactions are not replicated. Start the standby's members with --auto-compaction-retention=5m."
