@@ -41,12 +41,17 @@ class GettingStartedIT {
     }
   }
 
-  /** The first block runs in one terminal, and all others in a second. The manual setup continues the tutorial. */
+  /**
+   * The first block runs in one terminal, and all others in a second. The manual setup continues
+   * the tutorial.
+   */
   @Test
   void theCommandsOfTheTutorialPrintWhatItShows() throws IOException {
     String page = Files.readString(HOME.resolve("docs/getting-started.md"));
     // scripts/compose.sh check covers the rest.
-    String steps = page.substring(0, page.indexOf("## The same with Docker Compose")) + Files.readString(HOME.resolve("docs/connectors/manual-setup.md"));
+    String steps =
+        page.substring(0, page.indexOf("## The same with Docker Compose"))
+            + Files.readString(HOME.resolve("docs/connectors/manual-setup.md"));
     List<String> blocks = blocks(steps, "sh");
     StringBuilder script = new StringBuilder();
     for (String command :

@@ -40,7 +40,7 @@ public abstract class PluginArchiveContract {
             "doc/NOTICE",
             "doc/README.md",
             "doc/docs/operations.md",
-"doc/docs/guides/security.md",
+            "doc/docs/guides/security.md",
             "doc/examples/connect/a/etcd-source.json",
             "assets/picsou.svg")
         .anyMatch(file -> file.matches("etc/a/.*\\.json"))

@@ -28,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Verifies against a real etcd the assumptions that this module makes about it (docs/connectors/etcd.md). */
+/**
+ * Verifies against a real etcd the assumptions that this module makes about it
+ * (docs/connectors/etcd.md).
+ */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class EtcdFactsIT {

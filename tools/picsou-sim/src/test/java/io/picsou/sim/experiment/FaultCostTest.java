@@ -21,8 +21,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Checks that a dead replica costs little more than its paths, and a faulty one little more than a
- * dead one. Two cases miss that bound, and docs/guarantees.md describes them: a sender at half speed
- * among 19, and a receiver that omits forwards on a very fast link.
+ * dead one. Two cases miss that bound, and docs/guarantees.md describes them: a sender at half
+ * speed among 19, and a receiver that omits forwards on a very fast link.
  */
 class FaultCostTest {
   static final double MIN_UTILIZATION = 0.85;
