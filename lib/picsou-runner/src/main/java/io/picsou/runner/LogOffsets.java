@@ -7,7 +7,10 @@ import java.util.Objects;
 import java.util.Set;
 import org.apache.kafka.connect.source.SourceTask;
 
-/** What the runner knows about the source offsets of Picsou's connectors (docs/records.md). */
+/**
+ * What the runner knows about the source offsets of Picsou's connectors
+ * (docs/reference/records.md).
+ */
 final class LogOffsets {
   static final String RSM = "rsm";
 

@@ -1,6 +1,6 @@
 /**
  * A deterministic simulator that runs the real protocol classes in virtual time
- * (docs/simulator.md).
+ * (docs/design/simulator.md).
  *
  * <p>A {@code Campaign} generates one scenario per seed, and runs each in a {@code Simulation}. The
  * simulation creates the replicas with {@code NodeFactory}, schedules the faults with {@code

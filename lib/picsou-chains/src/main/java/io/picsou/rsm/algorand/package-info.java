@@ -1,5 +1,6 @@
 /**
- * Reads an Algorand network from one of its nodes, with one entry per round (docs/algorand.md).
+ * Reads an Algorand network from one of its nodes, with one entry per round
+ * (docs/connectors/algorand.md).
  *
  * <p>{@code AlgorandLog} opens an {@code AlgorandLogReader}, which turns blocks into entries. Its
  * {@code BlockFetcher} requests them through {@code AlgodClient}, parses each into a {@code Block},

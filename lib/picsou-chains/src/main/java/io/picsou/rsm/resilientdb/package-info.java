@@ -1,6 +1,6 @@
 /**
  * Reads a ResilientDB cluster from one of its replicas, with one entry per batch of transactions
- * (docs/resilientdb.md).
+ * (docs/connectors/resilientdb.md).
  *
  * <p>{@code ResilientDbLog} opens a {@code ResilientDbLogReader}, which accepts the batches of a
  * {@code BatchSource} if they continue its {@code History}. Up to release 1.11, the source is a

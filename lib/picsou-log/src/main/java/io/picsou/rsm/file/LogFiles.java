@@ -18,7 +18,7 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.function.LongConsumer;
 
-/** Inspects and trims logs (docs/log-format.md). Thread-safe. */
+/** Inspects and trims logs (docs/connectors/log-format.md). Thread-safe. */
 public final class LogFiles {
   private LogFiles() {}
 

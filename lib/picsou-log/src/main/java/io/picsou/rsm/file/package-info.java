@@ -1,6 +1,6 @@
 /**
- * A log in a local file or in a directory of {@code Segments} (docs/log-format.md), with one writer
- * and any number of readers.
+ * A log in a local file or in a directory of {@code Segments} (docs/connectors/log-format.md), with
+ * one writer and any number of readers.
  *
  * <p>{@code FileApplier} writes through {@code FileLogAppender}, which holds the {@code LogLock}
  * and runs {@code LogRecovery} when it opens the file. {@code LogFollower} follows each file

@@ -149,7 +149,7 @@ public record CompareOptions(
   }
 
   /**
-   * The limits of a shaped network (docs/network-shaping.md).
+   * The limits of a shaped network (docs/benchmark-method.md).
    *
    * @param nicMbit the bandwidth of each host in each direction, or 0 for no limit
    * @param pairMbit the bandwidth from one host to one host of the other cluster, or 0 for no limit

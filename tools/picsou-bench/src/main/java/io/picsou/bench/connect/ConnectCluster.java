@@ -89,7 +89,7 @@ final class ConnectCluster {
     }
     settings.put("offset.storage.partitions", "1");
     settings.put("status.storage.partitions", "1");
-    settings.put("offset.flush.interval.ms", "5000"); // As docs/operations.md recommends.
+    settings.put("offset.flush.interval.ms", "5000"); // As docs/install.md recommends.
     settings.put("plugin.path", plugins.toString());
     settings.put("plugin.discovery", "service_load");
     settings.put("key.converter", Replicator.BYTE_ARRAY_CONVERTER);

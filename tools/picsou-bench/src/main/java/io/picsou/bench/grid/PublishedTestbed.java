@@ -17,7 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Turns a point into a simulation of the paper's testbed (docs/simulator.md). */
+/** Turns a point into a simulation of the paper's testbed (docs/design/simulator.md). */
 final class PublishedTestbed {
   /**
    * The window that a NIC of 15 Gbit/s needs. It is not larger, because a receiver that falls

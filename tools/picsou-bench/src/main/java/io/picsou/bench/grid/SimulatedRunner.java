@@ -25,8 +25,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Simulates points on the published testbed (docs/simulator.md). The simulation is deterministic,
- * so one round is enough.
+ * Simulates points on the published testbed (docs/design/simulator.md). The simulation is
+ * deterministic, so one round is enough.
  *
  * @param version of the command
  */

@@ -1,6 +1,6 @@
 /**
  * Networks with limited bandwidth and added delay, for real processes on one Linux machine
- * (docs/network-shaping.md).
+ * (docs/benchmark-method.md).
  *
  * <p>A {@link io.picsou.bench.net.ShapedNetwork} creates one {@code Namespace} for each host of a
  * {@link io.picsou.bench.net.NetworkShape}. {@code TrafficLimits} sets the bandwidth, and {@code

@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 
-/** The source offsets of a link's connectors, in the form that docs/records.md describes. */
+/**
+ * The source offsets of a link's connectors, in the form that docs/reference/records.md describes.
+ */
 final class SourceOffsets {
   private static final String SEQUENCE = "seq";
   private static final String SHIFT = "shift";

@@ -9,7 +9,7 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 
-/** What a Byzantine receiver does (docs/simulator.md). */
+/** What a Byzantine receiver does (docs/design/simulator.md). */
 public enum ReceiverBehavior {
   /** Acknowledges everything, existing or not. */
   ACK_INF(BehaviorKind.ACKS),

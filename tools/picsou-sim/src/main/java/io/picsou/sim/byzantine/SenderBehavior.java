@@ -9,7 +9,7 @@ import io.picsou.core.protocol.SenderProtocol;
 import java.util.Random;
 import java.util.function.Consumer;
 
-/** What a Byzantine sender does (docs/simulator.md). */
+/** What a Byzantine sender does (docs/design/simulator.md). */
 public enum SenderBehavior {
   /** Sends nothing. */
   SILENCE(BehaviorKind.OMISSIONS),

@@ -2,8 +2,8 @@ package io.picsou.sim.experiment;
 
 /**
  * Computes an upper bound for Kafka's throughput by counting copies, without simulating its
- * protocol (docs/simulator.md). Entries go from the producers to three brokers, from each broker to
- * the other two, and to every consumer. Brokers have no other costs.
+ * protocol (docs/design/simulator.md). Entries go from the producers to three brokers, from each
+ * broker to the other two, and to every consumer. Brokers have no other costs.
  */
 public final class KafkaBound {
   private static final int BROKERS = 3;

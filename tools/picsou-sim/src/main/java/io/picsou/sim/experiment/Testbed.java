@@ -7,7 +7,7 @@ import io.picsou.sim.net.NetworkOptions.Delays;
 import io.picsou.sim.net.NetworkOptions.Rates;
 
 /**
- * The machines and the network that an experiment runs on (docs/simulator.md). Immutable.
+ * The machines and the network that an experiment runs on (docs/design/simulator.md). Immutable.
  *
  * @param nicBits bits per second of each replica's network card, in and out each
  * @param pairBits bits per second from a replica of one cluster to one of the other, or {@link
@@ -59,7 +59,7 @@ public record Testbed(
   /** The batch settings of the paper, with the windows and queues of the real transport. */
   private static final Batching PUBLISHED = new Batching(200_000, 1_000_000, 2 << 20, 8 << 20);
 
-  /** Measured with this implementation: see docs/simulator.md. */
+  /** Measured with this implementation: see docs/design/simulator.md. */
   private static final Costs MEASURED = new Costs(8, new Work(0.9, 12), new Work(0.05, 31), 500);
 
   /** Returns the paper's testbed: 15 Gbit/s, 8 vCPUs and one data center. */

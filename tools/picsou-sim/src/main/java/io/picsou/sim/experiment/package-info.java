@@ -1,6 +1,6 @@
 /**
  * Simulates the throughput experiments of the paper, without checking invariants
- * (docs/simulator.md).
+ * (docs/design/simulator.md).
  *
  * <p>{@code ExperimentRun} runs an {@code Experiment} on a {@code Testbed}, and returns its {@code
  * ExperimentResult}. Each replica is an {@code ExperimentNode}, which models the real endpoint's

@@ -1,5 +1,5 @@
 /**
- * Mirrors one etcd cluster into another, without a link or a topic (docs/mirror.md).
+ * Mirrors one etcd cluster into another, without a link or a topic (docs/guides/mirror.md).
  *
  * <p>{@link Mirror} is the entry point. It waits until no other instance holds a {@code
  * LeaderLease}, has {@link MirrorRoles} check that it may write to the target, and then runs an

@@ -10,7 +10,8 @@ import java.util.Map;
 import org.apache.kafka.connect.errors.ConnectException;
 
 /**
- * The source offset of one prefix. Its stored form is public, and docs/records.md describes it.
+ * The source offset of one prefix. Its stored form is public, and docs/reference/records.md
+ * describes it.
  *
  * @param tombstoneDue whether the last change is a deletion whose tombstone was not written yet
  * @param settings the text of its {@link Coverage}, or null. Tasks read this field, but store the

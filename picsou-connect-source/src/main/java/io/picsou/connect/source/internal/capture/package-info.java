@@ -1,5 +1,5 @@
 /**
- * The Connect side of change data capture for etcd (docs/change-data-capture.md).
+ * The Connect side of change data capture for etcd (docs/connectors/change-data-capture.md).
  *
  * <p>One {@link PrefixReader} per prefix runs a change stream on its own thread, and fills the
  * task's {@link ChangeBuffer}. {@link ChangeRecords} turns what the task takes from there into

@@ -13,7 +13,7 @@ import org.apache.kafka.connect.source.SourceTaskContext;
 /**
  * The format of a connector's source offsets. The partition is {@code {"rsm": id}}, and the offset
  * is {@code {"seq": last entry read, …}}. Users can read and alter them through the REST API, as
- * docs/records.md describes.
+ * docs/reference/records.md describes.
  */
 public final class OffsetFormat implements OffsetValidator {
   public static final String RSM = "rsm";

@@ -1,6 +1,6 @@
 /**
  * Change data capture: reads the changes of one key prefix, with nothing but the permission to read
- * it (docs/change-data-capture.md).
+ * it (docs/connectors/change-data-capture.md).
  *
  * <p>{@link ChangeStream} interleaves the events of a watch with the pages of a {@link
  * SnapshotScan}, and gives each {@link Change} the {@link Position} at which to resume after it.

@@ -11,7 +11,8 @@ import java.util.Map;
 
 /**
  * The role of one key range of a cluster. It is stored in that cluster as one line of {@code
- * name=value} fields, and is never replicated. docs/stored-keys.md describes the fields. Immutable.
+ * name=value} fields, and is never replicated. docs/reference/stored-keys.md describes the fields.
+ * Immutable.
  *
  * @param pair a random ID that a primary shares with its standbys
  * @param id a random ID of this cluster. Unlike etcd's cluster ID, it survives a restore from
