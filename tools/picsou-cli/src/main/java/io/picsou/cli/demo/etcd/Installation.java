@@ -4,9 +4,13 @@ import io.picsou.connect.config.PluginVersion;
 import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.testkit.InstalledProgram;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** The absolute paths of the programs and archives that the demo runs. */
 public record Installation(
@@ -14,12 +18,16 @@ public record Installation(
   /** The launcher sets this property to its directory, in a checkout or a release archive. */
   private static final String HOME = "picsou.home";
 
+  private static final Pattern TOO_OLD =
+      Pattern.compile("(?im)^etcd(?:ctl)? version:? ((?:2|3\\.[0-3])\\.\\S+)");
+  private static final long VERSION_TIMEOUT_SECONDS = 10;
+
   /**
    * Finds everything, or says in one line what to install.
    *
    * @param kafkaLibs null if the user has named no Kafka installation
    */
-  public static Installation find(Path kafkaLibs) throws IOException {
+  public static Installation find(Path kafkaLibs) throws IOException, InterruptedException {
     if (kafkaLibs == null
         || !has(kafkaLibs, "kafka_*.jar")
         || !has(kafkaLibs, "connect-runtime*.jar")) {
@@ -49,11 +57,36 @@ public record Installation(
     }
   }
 
-  private static Path program(String name) {
+  private static Path program(String name) throws IOException, InterruptedException {
     String problem =
         "There is no %s on PATH. Install etcd 3.4 or newer, such as with 'apt-get install etcd-server etcd-client' or 'brew install etcd'."
             .formatted(name);
-    return InstalledProgram.onPath(name).orElseThrow(() -> missing(problem)).toAbsolutePath();
+    Path program =
+        InstalledProgram.onPath(name).orElseThrow(() -> missing(problem)).toAbsolutePath();
+    refuseOldVersion(program);
+    return program;
+  }
+
+  /** etcdctl has this option only in version 2 of its API, which is its default before 3.4. */
+  static void refuseOldVersion(Path program) throws IOException, InterruptedException {
+    Process process =
+        new ProcessBuilder(program.toString(), "--version")
+            .redirectError(ProcessBuilder.Redirect.DISCARD)
+            .start();
+    try {
+      if (process.waitFor(VERSION_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+        Matcher old =
+            TOO_OLD.matcher(
+                new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8));
+        if (old.find()) {
+          throw missing(
+              "%s has version %s. Put etcd 3.4 or newer first on PATH (https://github.com/etcd-io/etcd/releases)."
+                  .formatted(program, old.group(1)));
+        }
+      }
+    } finally {
+      process.destroyForcibly();
+    }
   }
 
   private static Path plugin(Path home, String module) {
