@@ -4,6 +4,7 @@ import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.ReplicaTasks;
 import io.picsou.connect.config.SettingsGroup;
+import io.picsou.connect.config.internal.PathReport;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.core.protocol.Side;
 import io.picsou.transport.endpoint.LinkConfig;
@@ -22,7 +23,8 @@ public final class PicsouSourceConnector extends AbstractSourceConnector {
       ConnectorSettings.of(
           RecordSettings.source(),
           new SettingsGroup(
-              "Link", LinkConfig.define(new ConfigDef()), PicsouSourceConnector::check));
+              "Link", LinkConfig.define(new ConfigDef()), PicsouSourceConnector::check),
+          new SettingsGroup("Status", PathReport.define(new ConfigDef())));
 
   /** Called by the worker. */
   public PicsouSourceConnector() {

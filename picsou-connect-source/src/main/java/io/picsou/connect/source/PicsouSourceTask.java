@@ -202,6 +202,9 @@ public final class PicsouSourceTask extends ReplicaSourceTask {
   @Override
   public void commitRecord(SourceRecord record, RecordMetadata metadata) {
     super.commitRecord(record, metadata);
+    if (isSkipped(metadata)) {
+      return;
+    }
     long before = durable.prefix();
     long prefix = durable.add(OffsetFormat.sequence(record.sourceOffset()));
     Receiver current = receiver;

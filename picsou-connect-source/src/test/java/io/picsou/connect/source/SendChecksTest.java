@@ -337,4 +337,12 @@ class SendChecksTest {
       return (byte[]) value;
     }
   }
+
+  @Test
+  void aStoredConnectorThatToleratesErrorsFailsAtTheFirstSkippedRecord() {
+    SendChecks checks = checks(Map.of("errors.tolerance", "all "));
+    checks.acknowledged(record(checks, 7, KEY, PAYLOAD), null);
+
+    assertThatThrownBy(checks::throwFailure).hasMessageContainingAll("Entry 7", "errors.tolerance");
+  }
 }

@@ -100,6 +100,9 @@ public final class ConnectorSettings {
   /** While a worker is starting, the misspellings that {@link #parse} tolerates are no errors. */
   Config findErrors(Map<String, String> given, BooleanSupplier starting) {
     Map<String, String> settings = withoutUnused(given);
+    if (RecordSettings.toleratesErrors(settings) && !starting.getAsBoolean()) {
+      settings.put(RecordSettings.TOLERANCE, "all");
+    }
     Map<String, ConfigValue> values = new LinkedHashMap<>();
     definition
         .validate(settings)

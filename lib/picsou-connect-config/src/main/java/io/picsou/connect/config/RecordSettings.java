@@ -6,6 +6,7 @@ import io.picsou.transport.internal.settings.Setting;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -32,7 +33,7 @@ public final class RecordSettings {
 
   private static final String TOPICS = "topics";
   private static final String TOPICS_REGEX = "topics.regex";
-  private static final String TOLERANCE = "errors.tolerance";
+  static final String TOLERANCE = "errors.tolerance";
 
   private RecordSettings() {}
 
@@ -125,7 +126,7 @@ public final class RecordSettings {
 
   /** Returns true if Connect is configured to skip records that a sink cannot process. */
   public static boolean toleratesErrors(Map<String, String> settings) {
-    return "all".equals(settings.get(TOLERANCE));
+    return Objects.toString(settings.get(TOLERANCE), "").trim().equals("all");
   }
 
   private static void checkInput(AbstractConfig config) {
@@ -143,7 +144,9 @@ public final class RecordSettings {
   }
 
   private static void checkOutput(AbstractConfig config) {
-    if (toleratesErrors(config.originalsStrings())) {
+    // Only validation trims this value. A stored connector that has it with spaces keeps running,
+    // and fails at the first record that is skipped.
+    if (text(config, TOLERANCE).equals("all")) {
       throw new ConfigException(
           TOLERANCE, "all", "a skipped record would be a gap in the log: leave it at none");
     }

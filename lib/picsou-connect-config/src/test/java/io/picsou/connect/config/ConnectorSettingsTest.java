@@ -314,4 +314,17 @@ class ConnectorSettingsTest {
         .filter(value -> !value.errorMessages().isEmpty())
         .collect(Collectors.toMap(ConfigValue::name, ConfigValue::errorMessages));
   }
+
+  @Test
+  void aToleranceWithSpacesIsInvalidButDoesNotStopAStoredConnector() {
+    ConnectorSettings source = ConnectorSettings.of(RecordSettings.source());
+    Map<String, String> given = Map.of("topic", "t", "errors.tolerance", " all ");
+
+    assertThat(source.findErrors(given, () -> false).configValues())
+        .anyMatch(
+            each -> each.name().equals("errors.tolerance") && !each.errorMessages().isEmpty());
+    assertThat(source.findErrors(given, () -> true).configValues())
+        .allMatch(each -> each.errorMessages().isEmpty());
+    assertThat(RecordSettings.toleratesErrors(source.parse(given).originalsStrings())).isTrue();
+  }
 }

@@ -23,6 +23,7 @@ public final class Setting {
   private final Object defaultValue;
   private final Change change;
   private Validator validator;
+  private ConfigDef.Recommender recommender;
   private Importance importance;
 
   private Setting(ConfigDef def, String name, Type type, Object defaultValue, Change change) {
@@ -54,6 +55,11 @@ public final class Setting {
     return this;
   }
 
+  public Setting recommendedBy(ConfigDef.Recommender recommender) {
+    this.recommender = recommender;
+    return this;
+  }
+
   /** Overrides the default, which is high for a required setting and medium for any other. */
   public Setting importance(Importance importance) {
     this.importance = importance;
@@ -63,7 +69,19 @@ public final class Setting {
   /** Adds the setting to its definition, and returns that. */
   public ConfigDef documentedAs(String documentation) {
     ConfigDef plain =
-        new ConfigDef().define(name, type, defaultValue, validator, importance, documentation);
+        new ConfigDef()
+            .define(
+                name,
+                type,
+                defaultValue,
+                validator,
+                importance,
+                documentation,
+                null,
+                -1,
+                Width.NONE,
+                name,
+                recommender);
     return def.define(new Key(plain.configKeys().get(name), change, null, -1, Width.NONE, name));
   }
 

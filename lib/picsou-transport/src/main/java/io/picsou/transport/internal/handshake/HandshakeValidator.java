@@ -4,7 +4,6 @@ import io.grpc.Status;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
 import io.picsou.transport.Wire;
-import java.util.Objects;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -71,30 +70,13 @@ public final class HandshakeValidator {
               "the wire protocol's version", theirs, mine.getVersion(), theirs.getVersion())
           + "; run the same release at both ends";
     }
-    return firstOf(
-        compareSetting("picsou.link.id", theirs, mine.getLink(), theirs.getLink()),
-        compareCluster("picsou.sending", theirs, mine.getSending(), theirs.getSending()),
-        compareCluster("picsou.receiving", theirs, mine.getReceiving(), theirs.getReceiving()),
-        compareSetting("picsou.strategy", theirs, mine.getStrategy(), theirs.getStrategy()),
-        compareSetting("picsou.stripe", theirs, mine.getStripe(), theirs.getStripe()),
-        compareSetting(
-            "picsou.stripe.bytes", theirs, mine.getStripeBytes(), theirs.getStripeBytes()),
-        compareSetting("picsou.phi", theirs, mine.getPhi(), theirs.getPhi()),
-        compareSetting("picsou.acks", theirs, mine.getAcks(), theirs.getAcks()));
-  }
-
-  private String compareCluster(
-      String key, Wire.Hello theirs, Wire.Cluster mine, Wire.Cluster other) {
-    return firstOf(
-        compareSetting(key + ".cluster", theirs, mine.getId(), other.getId()),
-        compareSetting(key + ".epoch", theirs, mine.getEpoch(), other.getEpoch()),
-        compareSetting(
-            key + ".replicas",
-            theirs,
-            "stakes " + mine.getStakesList(),
-            "stakes " + other.getStakesList()),
-        compareSetting(key + ".u", theirs, mine.getU(), other.getU()),
-        compareSetting(key + ".r", theirs, mine.getR(), other.getR()));
+    return SharedSettings.compareHellos(mine, theirs).stream()
+        .findFirst()
+        .map(
+            each ->
+                mismatchMessage(each.setting(), theirs, each.first(), each.second())
+                    + "; give both ends the same value")
+        .orElse(null);
   }
 
   /** Returns why the peer's side or replica ID is invalid, or null if both are valid. */
@@ -121,12 +103,6 @@ public final class HandshakeValidator {
     return null;
   }
 
-  private String compareSetting(String key, Wire.Hello theirs, Object mine, Object other) {
-    return Objects.equals(mine, other)
-        ? null
-        : mismatchMessage(key, theirs, mine, other) + "; give both ends the same value";
-  }
-
   private String mismatchMessage(String what, Wire.Hello theirs, Object mine, Object other) {
     return what
         + " differs: "
@@ -137,14 +113,5 @@ public final class HandshakeValidator {
         + PeerText.safe(other, PeerText.VALUE_CHARACTERS)
         + " at "
         + peer(theirs);
-  }
-
-  private static String firstOf(String... problems) {
-    for (String problem : problems) {
-      if (problem != null) {
-        return problem;
-      }
-    }
-    return null;
   }
 }

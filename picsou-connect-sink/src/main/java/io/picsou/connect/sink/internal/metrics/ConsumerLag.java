@@ -33,7 +33,7 @@ public final class ConsumerLag {
         clientId == null
             ? Pattern.compile(
                 Pattern.quote("connector-consumer-" + settings.get("name") + "-") + "[0-9]+")
-            : Pattern.compile(Pattern.quote(clientId));
+            : Pattern.compile(Pattern.quote(clientId.trim()));
   }
 
   /** Returns the lag, or 0 if the consumer does not report it. */

@@ -1,5 +1,6 @@
 package io.picsou.connect.sink.internal.metrics;
 
+import io.picsou.connect.config.internal.TopicHead;
 import io.picsou.transport.internal.StallMetrics;
 import io.picsou.transport.internal.metrics.MetricRegistration;
 import io.picsou.transport.internal.metrics.TaskMetrics;
@@ -40,6 +41,7 @@ public final class SinkTaskMetrics {
   private SinkTaskContext context;
   private Map<String, String> settings;
   private ConsumerLag consumerLag;
+  private String topic;
   private List<Supplier<? extends Record>> taskMetrics;
   private volatile MetricRegistration registration = MetricRegistration.NONE;
   private volatile StallMetrics stall;
@@ -66,6 +68,7 @@ public final class SinkTaskMetrics {
     durable = 0;
     successNanos = nanoTime.getAsLong();
     stall = new StallMetrics(settings, partition.partition(), SinkTaskContext.class, context);
+    topic = partition.topic();
     consumerLag = new ConsumerLag(settings, partition);
     List<Supplier<? extends Record>> metrics = new ArrayList<>(List.of(this::snapshot));
     metrics.addAll(taskMetrics);
@@ -133,7 +136,12 @@ public final class SinkTaskMetrics {
     long now = TimeUnit.MILLISECONDS.toNanos(System.currentTimeMillis());
     Lag lag = known == null ? new Lag(0, 0, 0) : known.behind(durable, now);
     double idle = (nanoTime.getAsLong() - successNanos) / 1e9;
-    return new Sink(durable, lag.lagEntries() + consumerLag.records(), lag.lagSeconds(), idle);
+    long entries = lag.lagEntries() + consumerLag.records();
+    if (lag.lagEntries() > 0) {
+      // While entries wait, the consumer may be paused, and then its lag stands still.
+      entries = Math.max(entries, TopicHead.read(topic, settings) - durable);
+    }
+    return new Sink(durable, entries, lag.lagSeconds(), idle);
   }
 
   /** Stops publishing, because the partition is revoked or the task stops. */

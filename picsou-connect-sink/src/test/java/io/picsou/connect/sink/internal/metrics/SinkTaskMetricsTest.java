@@ -3,6 +3,7 @@ package io.picsou.connect.sink.internal.metrics;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.offset;
 
+import io.picsou.connect.config.internal.TopicHead;
 import io.picsou.connect.sink.FakeWorker;
 import java.lang.management.ManagementFactory;
 import java.util.HashMap;
@@ -110,5 +111,17 @@ class SinkTaskMetricsTest {
 
     metrics.acknowledged(1, 1);
     assertThat(published()).containsEntry("SecondsSinceSuccess", 0.0);
+  }
+
+  @Test
+  void countsWhatASourceOnTheSameWorkerWritesWhileEntriesWait() throws Exception {
+    metrics.recordsRead(List.of(record(1)), 100, 102);
+    try (TopicHead own = new TopicHead(Map.of("topic", "log"));
+        TopicHead other = new TopicHead(Map.of("topic", "log", "topic.link.id", "other"))) {
+      own.advanceTo(300);
+      other.advanceTo(900);
+      assertThat(published()).containsEntry("LagEntries", 200L);
+    }
+    assertThat(published()).containsEntry("LagEntries", 2L);
   }
 }

@@ -6,6 +6,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
@@ -19,11 +20,17 @@ public final class InFlightLimit {
   private record Batch(int records, long bytes) {}
 
   private final long maxBytes;
+  private final BooleanSupplier mayBeDropped;
   private final Deque<Batch> batches = new ArrayDeque<>();
   private final Semaphore acknowledgments = new Semaphore(0);
   private long inFlightBytes;
 
-  public InFlightLimit(AbstractConfig config) {
+  /**
+   * @param mayBeDropped whether the pending records may all be dropped ones, which wait for a
+   *     further record
+   */
+  public InFlightLimit(AbstractConfig config, BooleanSupplier mayBeDropped) {
+    this.mayBeDropped = mayBeDropped;
     // Such transactions are acknowledged when their interval ends, however fast Kafka is.
     boolean timed =
         RecordSettings.text(config, "transaction.boundary").strip().equalsIgnoreCase("interval");
@@ -45,7 +52,7 @@ public final class InFlightLimit {
   public boolean awaitCapacity(Duration timeout) throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     while (!batches.isEmpty()) {
-      boolean full = inFlightBytes >= maxBytes;
+      boolean full = inFlightBytes >= maxBytes && !mayBeDropped.getAsBoolean();
       long nanos = full ? deadline - System.nanoTime() : 0;
       if (!acknowledgments.tryAcquire(batches.getFirst().records(), nanos, TimeUnit.NANOSECONDS)) {
         return !full;

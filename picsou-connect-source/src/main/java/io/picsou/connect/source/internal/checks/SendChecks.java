@@ -26,6 +26,7 @@ public final class SendChecks {
 
   private final MessageLimit limit;
   private final ConverterWitness witness;
+  private final boolean dropsOnlyErrors;
   private final boolean comparesKeys;
   private final boolean comparesValues;
   private volatile String failure;
@@ -37,6 +38,7 @@ public final class SendChecks {
     boolean unverifiedValues = !ConverterSettings.keepsBytes(config, ConverterSettings.VALUE);
     limit = transforms ? new MessageLimit(Long.MAX_VALUE) : MessageLimit.of(config);
     witness = new ConverterWitness(inspection && unverifiedKeys, inspection && unverifiedValues);
+    dropsOnlyErrors = !transforms && RecordSettings.toleratesErrors(config.originalsStrings());
     comparesKeys = !inspection && !transforms && unverifiedKeys;
     comparesValues = !inspection && !transforms && unverifiedValues;
     if (RecordSettings.text(config, ConverterSettings.VALUE).isBlank()) {
@@ -71,8 +73,19 @@ public final class SendChecks {
     return accepted;
   }
 
+  /** Whether a record's metadata proves that the worker has skipped it after an error. */
+  public boolean isSkipped(RecordMetadata stored) {
+    return stored == null && dropsOnlyErrors;
+  }
+
   /** Compares a record with what Kafka has stored. The metadata of a dropped record is null. */
   public void acknowledged(SourceRecord record, RecordMetadata stored) {
+    if (isSkipped(stored) && failure == null) {
+      failure =
+          ("Entry %d is missing from topic %s, because errors.tolerance=all has skipped it. Remove that setting,"
+                  + " and move this connector's offset back before the entry.")
+              .formatted(OffsetFormat.sequence(record.sourceOffset()), record.topic());
+    }
     if (stored != null && comparesKeys) {
       compare(record, ConverterSettings.KEY, record.key(), stored.serializedKeySize());
     }

@@ -30,7 +30,7 @@ final class ProducerProbe {
    */
   ProducerProbe(Map<String, String> settings, int task) {
     String defaultId = "connector-producer-" + settings.get("name") + "-" + task;
-    clientId = settings.getOrDefault("producer.override.client.id", defaultId);
+    clientId = settings.getOrDefault("producer.override.client.id", defaultId).trim();
   }
 
   State observe() {

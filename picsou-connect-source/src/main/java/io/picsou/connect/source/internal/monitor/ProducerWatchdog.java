@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -65,12 +66,14 @@ public final class ProducerWatchdog implements AutoCloseable {
 
   private final String where;
   private final long stallNanos;
+  private final boolean hasTransformations;
   private final StallMetrics metrics;
   private final Supplier<State> probe;
   private final WorkerThread worker;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final AtomicLong polled = new AtomicLong();
   private final AtomicLong acknowledged = new AtomicLong();
+  private final AtomicBoolean hasPolled = new AtomicBoolean();
   private volatile String failure;
   private long seenAcknowledged = -1;
   private long progressNanos;
@@ -90,13 +93,14 @@ public final class ProducerWatchdog implements AutoCloseable {
         "partition %d of topic %s".formatted(partition, settings.get(RecordSettings.TOPIC));
     this.metrics = new StallMetrics(settings, partition, SourceTaskContext.class, context);
     this.probe = probe;
+    this.hasTransformations = !settings.getOrDefault("transforms", "").isBlank();
     this.worker = new WorkerThread(inspection);
     this.stallNanos = STALL_THRESHOLD.plus(transactionInterval(settings)).toNanos();
   }
 
   /** Records in a transaction are acknowledged only when it is committed. */
   private static Duration transactionInterval(Map<String, String> settings) {
-    if (!"interval".equalsIgnoreCase(settings.get("transaction.boundary"))) {
+    if (!"interval".equalsIgnoreCase(settings.getOrDefault("transaction.boundary", "").trim())) {
       return Duration.ZERO;
     }
     String millis = settings.getOrDefault("transaction.boundary.interval.ms", "60000");
@@ -132,6 +136,7 @@ public final class ProducerWatchdog implements AutoCloseable {
    */
   public List<SourceRecord> poll(Poll task) throws InterruptedException {
     worker.register();
+    hasPolled.set(true);
     throwFailure();
     try {
       List<SourceRecord> records = task.next();
@@ -154,6 +159,19 @@ public final class ProducerWatchdog implements AutoCloseable {
     acknowledged.incrementAndGet();
   }
 
+  /**
+   * Whether transformations may have dropped all pending records, because the producer is not known
+   * to hold any. With exactly-once support, the worker reports those only with the next record that
+   * it sends.
+   */
+  public boolean mayAwaitOnlyDroppedRecords() {
+    if (!hasTransformations) {
+      return false;
+    }
+    State producer = probe.get();
+    return producer.empty() || Double.isNaN(producer.metadataAge());
+  }
+
   synchronized void check(long nowNanos) {
     if (closed.getCount() == 0) {
       return;
@@ -162,7 +180,11 @@ public final class ProducerWatchdog implements AutoCloseable {
     if (failure != null && !interrupted) {
       interrupted = worker.interruptIfInProducer();
     }
-    if (count != seenAcknowledged || count >= polled.get()) {
+    // A worker that still polls is not blocked in its producer.
+    boolean isPolling = hasPolled.getAndSet(false);
+    if (count != seenAcknowledged
+        || count >= polled.get()
+        || (isPolling && hasTransformations && probe.get().empty())) {
       progress(count, nowNanos);
     } else if (nowNanos - progressNanos >= stallNanos) {
       stalled(diagnose(probe.get()), nowNanos);

@@ -9,8 +9,11 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.junit.jupiter.api.Test;
 
 class InFlightLimitTest {
-  private static InFlightLimit limit(String key, String value) {
-    return new InFlightLimit(new AbstractConfig(new ConfigDef(), Map.of(key, value), false));
+  private boolean mayBeDropped;
+
+  private InFlightLimit limit(String key, String value) {
+    return new InFlightLimit(
+        new AbstractConfig(new ConfigDef(), Map.of(key, value), false), () -> mayBeDropped);
   }
 
   @Test
@@ -30,5 +33,15 @@ class InFlightLimitTest {
     InFlightLimit limit = limit("transaction.boundary", "interval");
     limit.add(1, 1L << 30);
     assertThat(limit.awaitCapacity(Duration.ZERO)).isTrue();
+  }
+
+  @Test
+  void droppedRecordsDoNotFillTheBuffer() throws Exception {
+    InFlightLimit limit = limit("producer.override.buffer.memory", "1000");
+    limit.add(1, 2_000);
+    mayBeDropped = true;
+    assertThat(limit.awaitCapacity(Duration.ZERO)).isTrue();
+    mayBeDropped = false;
+    assertThat(limit.awaitCapacity(Duration.ZERO)).isFalse();
   }
 }

@@ -183,4 +183,25 @@ class ProducerWatchdogTest {
     assertThat(worker.interrupts).isZero();
     assertThat(reason()).isNull();
   }
+
+  @Test
+  void droppedRecordsAreNoStallWhileTheWorkerPolls() throws Exception {
+    watchdog =
+        new ProducerWatchdog(
+            null,
+            Map.of("name", name, "topic", "t", "transforms", "filter"),
+            2,
+            true,
+            () -> producer);
+    for (int i = 0; i < 15; i++) {
+      poll();
+      advance(2, now -> new State(true, now, 0, true));
+    }
+    assertThat(reason()).isNull();
+    assertThat(watchdog.mayAwaitOnlyDroppedRecords()).isTrue();
+
+    advance(15, now -> new State(true, now, 0, false));
+    assertThat(reason()).contains("does not acknowledge");
+    assertThat(watchdog.mayAwaitOnlyDroppedRecords()).isFalse();
+  }
 }
