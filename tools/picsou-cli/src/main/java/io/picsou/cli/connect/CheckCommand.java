@@ -68,7 +68,7 @@ final class CheckCommand implements Callable<Integer> {
       for (Side side : preflight.sidesWithWorkers()) {
         found.putAll(workers.observe(link, side));
       }
-      risks.addAll(new Placement(link, found).risks());
+      risks.addAll(new Placement(link, found, LinkPaths.UNKNOWN).risks());
     }
     preflight.findings().forEach(out::println);
     risks.forEach(risk -> out.println(new Finding(Finding.Level.WARNING, risk.text())));

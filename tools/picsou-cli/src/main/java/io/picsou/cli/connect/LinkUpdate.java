@@ -169,7 +169,7 @@ final class LinkUpdate {
               .distinct()
               .collect(Collectors.joining(" ")));
     }
-    List<String> problems = new LinkEndsCheck(link, registered, wanted).problems();
+    List<String> problems = LinkEndsCheck.newProblems(link, registered, wanted);
     if (!problems.isEmpty()) {
       throw RsmException.fatal(String.join(" ", problems) + " Nothing was changed.");
     }

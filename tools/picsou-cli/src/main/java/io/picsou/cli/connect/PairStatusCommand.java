@@ -2,6 +2,7 @@ package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.picsou.cli.connect.check.SplitCheck;
+import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Pair;
@@ -76,7 +77,8 @@ final class PairStatusCommand implements Callable<Integer> {
 
   private record OfEtcd(Side side, SiteStatus status) implements Response {}
 
-  private record OfWorkers(Side side, Side source, Map<ConnectorRole, RegisteredConnector> found)
+  private record OfWorkers(
+      Side side, Side source, ConnectCluster cluster, Map<ConnectorRole, RegisteredConnector> found)
       implements Response {}
 
   @Override
@@ -152,7 +154,11 @@ final class PairStatusCommand implements Callable<Integer> {
     try (PairSession session = open(pair, security)) {
       for (Side source : pair.sides()) {
         responses.add(
-            new OfWorkers(side, source, session.workers().observe(linkFrom(pair, source), side)));
+            new OfWorkers(
+                side,
+                source,
+                session.workers().at(side),
+                session.workers().observe(linkFrom(pair, source), side)));
       }
     }
     return responses;
@@ -188,16 +194,18 @@ final class PairStatusCommand implements Callable<Integer> {
       checkCopy(link, copy, problems);
     }
     Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);
+    Map<Side, ConnectCluster> clusters = new HashMap<>();
     for (Response each : responses) {
       if (each instanceof OfWorkers workers && workers.source().equals(link.from())) {
         found.putAll(workers.found());
+        clusters.put(workers.side(), workers.cluster());
         Stream.of(ConnectorRole.values())
             .filter(role -> link.sideOf(role).equals(workers.side()) && !found.containsKey(role))
             .forEach(role -> problems.add(link.name(role) + " is not registered."));
       }
     }
     problems.addAll(PairReport.problemsOf(found.values()));
-    Placement placement = new Placement(link, found);
+    Placement placement = new Placement(link, found, askPaths(clusters.get(link.to()), found));
     boolean hasCopy = copy != null && copy.isStandby();
     return new PairReport(
         link.from().name(),
@@ -206,6 +214,18 @@ final class PairStatusCommand implements Callable<Integer> {
         placement.survives(),
         problems,
         placement.risks().stream().map(Placement.Risk::text).toList());
+  }
+
+  /** Workers that do not report on their receivers leave the paths unknown, which is no problem. */
+  private LinkPaths askPaths(ConnectCluster standby, Map<ConnectorRole, RegisteredConnector> found)
+      throws InterruptedException {
+    if (found.size() < ConnectorRole.values().length) {
+      return LinkPaths.UNKNOWN;
+    }
+    Callable<List<LinkPaths>> query =
+        () -> List.of(LinkPaths.ask(standby, found.get(ConnectorRole.PICSOU_SOURCE)));
+    return new ParallelQuery(Duration.ofSeconds(timeoutSeconds))
+        .run(Map.of("The receivers", query)).stream().findFirst().orElse(LinkPaths.UNKNOWN);
   }
 
   /** A status is null if its cluster does not answer. A standby names its source as the primary. */

@@ -2,8 +2,11 @@ package io.picsou.cli.connect;
 
 import io.picsou.cli.connect.check.AcceptedSettings;
 import io.picsou.cli.connect.check.Finding;
+import io.picsou.cli.connect.check.OffsetsLogin;
+import io.picsou.cli.connect.check.Precedents;
 import io.picsou.cli.connect.check.Preflight;
 import io.picsou.cli.connect.check.TopicReplication;
+import io.picsou.cli.connect.check.Tuning;
 import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
@@ -41,6 +44,7 @@ final class PairWorkers {
   private final Map<Side, ConnectCluster> workers;
   private final Function<Side, EtcdConnection> etcd;
   private final Set<Finding> warnings = new HashSet<>();
+  private final Precedents precedents = new Precedents();
   private final ProgressOutput out;
   private Replication.Lock lock = () -> {};
 
@@ -141,7 +145,7 @@ final class PairWorkers {
 
   /** A new check of both sides. */
   Preflight preflight() {
-    return new Preflight(workers, etcd);
+    return new Preflight(workers, etcd, precedents);
   }
 
   /**
@@ -174,20 +178,39 @@ final class PairWorkers {
   /** A connector's settings without the defaults that its workers forbid. */
   Map<String, String> accepted(ConnectMirror mirror, ConnectorRole role)
       throws InterruptedException {
-    return AcceptedSettings.negotiate(workers.get(mirror.sideOf(role)), mirror, role).settings();
+    return AcceptedSettings.negotiate(at(mirror.sideOf(role)), mirror, role, precedents).settings();
   }
 
-  /** Like {@link #accepted}, with the replication factor for a topic that is yet to be created. */
+  /** Like {@link #accepted}, with the settings for a topic that is yet to be created. */
   Map<String, String> forNewTopic(ConnectMirror mirror, ConnectorRole role)
       throws InterruptedException {
     Map<String, String> settings = accepted(mirror, role);
-    if (role.isSource() && !mirror.hasNamedTopic(role)) {
-      TopicReplication replication = TopicReplication.of(mirror, role, /* inUse= */ null);
-      settings.putAll(replication.settings());
-      // With a silent broker, this request may time out although that of the check has not.
-      warnOnce(replication.finding());
+    if (!role.isSource() || mirror.hasNamedTopic(role)) {
+      return settings;
     }
-    return settings;
+    TopicReplication replication = TopicReplication.of(mirror, role, settings, /* inUse= */ null);
+    // With a silent broker, this request may time out although that of the check has not.
+    replication.findings().forEach(this::warnOnce);
+    return replication.settings();
+  }
+
+  /** Limits the tuning of Kafka's clients, in both directions, to what these connectors have. */
+  void keepTuningOf(ConnectMirror mirror, Map<ConnectorRole, RegisteredConnector> found) {
+    precedents.keep(mirror, found);
+  }
+
+  /**
+   * Returns new settings for the connectors that have failed at a {@link Tuning}, and warns of it.
+   * They lack that default, so each one falls back only once.
+   */
+  Map<ConnectorRole, Map<String, String>> fallbacks(
+      ConnectMirror mirror, Map<ConnectorRole, RegisteredConnector> found) {
+    Map<ConnectorRole, Map<String, String>> changed = new EnumMap<>(ConnectorRole.class);
+    found.forEach(
+        (role, connector) ->
+            Tuning.fallBack(mirror, role, connector, this::warnOnce)
+                .ifPresent(settings -> changed.put(role, settings)));
+    return changed;
   }
 
   /** The highest entry sequence in the committed offsets of a source connector; 0 if none. */
@@ -237,6 +260,11 @@ final class PairWorkers {
   void create(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
     Map<String, String> settings = forNewTopic(mirror, role);
     forChange(mirror, role).create(mirror.name(role), settings);
+    if (OffsetsLogin.isMissing(at(mirror.sideOf(role)), mirror, role, settings)) {
+      settings.putAll(OffsetsLogin.of(mirror, role));
+      forChange(mirror, role).change(mirror.name(role), settings);
+      say("added the consumer's login to", mirror, role);
+    }
     if (role.isSource()) {
       forChange(mirror, role).resetOffsets(mirror.name(role));
     }

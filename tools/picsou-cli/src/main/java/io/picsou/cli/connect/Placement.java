@@ -17,7 +17,8 @@ import java.util.stream.Stream;
  *
  * @param connectors those of the link that are known. Tasks of lost workers must not be RUNNING
  */
-record Placement(ConnectMirror link, Map<ConnectorRole, RegisteredConnector> connectors) {
+record Placement(
+    ConnectMirror link, Map<ConnectorRole, RegisteredConnector> connectors, LinkPaths paths) {
   /** A worker whose loss would stop the copy, or else may pause it. */
   record Risk(boolean stops, String text) {}
 
@@ -26,16 +27,34 @@ record Placement(ConnectMirror link, Map<ConnectorRole, RegisteredConnector> con
     if (risks().stream().anyMatch(Risk::stops)) {
       return false;
     }
-    return Stream.of(ConnectorRole.values()).anyMatch(role -> workers(role).isEmpty())
-        ? null
-        : true;
+    boolean isKnown =
+        Stream.of(ConnectorRole.values()).noneMatch(role -> workers(role).isEmpty())
+            && running(ConnectorRole.PICSOU_SOURCE)
+                .allMatch(task -> paths.hasAllSenders(task.id()));
+    return isKnown ? true : null;
   }
 
   List<Risk> risks() {
     List<Risk> risks = new ArrayList<>();
     addRisks(ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SINK, risks);
     addRisks(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SINK, risks);
+    running(ConnectorRole.PICSOU_SOURCE)
+        .filter(task -> !paths.missingSenders(task.id()).isEmpty())
+        .map(this::missingPaths)
+        .forEach(risks::add);
     return risks;
+  }
+
+  private Risk missingPaths(Task receiver) {
+    return new Risk(
+        false,
+        "%s: receiver %d on worker %s is not connected to the senders %s. Check that they run, and that they reach it at %1$s.%s"
+            .formatted(
+                link.to().name(),
+                receiver.id(),
+                receiver.worker(),
+                paths.missingSenders(receiver.id()),
+                Side.RECEIVER_ADDRESSES));
   }
 
   private void addRisks(ConnectorRole source, ConnectorRole sink, List<Risk> risks) {
@@ -73,7 +92,9 @@ record Placement(ConnectMirror link, Map<ConnectorRole, RegisteredConnector> con
                         readers.size(),
                         link.name(sink),
                         effect,
-                        remedy(side))));
+                        writers.size() < running(source).count()
+                            ? "Tasks that are cut off from the other side do not count"
+                            : remedy(side))));
       }
     }
   }
@@ -102,16 +123,32 @@ record Placement(ConnectMirror link, Map<ConnectorRole, RegisteredConnector> con
   }
 
   private static int number(RegisteredConnector connector, String key, int otherwise) {
-    String value = connector.setting(key).strip();
+    String value = connector.setting(key);
     return value.matches("\\d{1,9}") ? Integer.parseInt(value) : otherwise;
   }
 
-  /** Returns the worker of each running task. */
+  /** Returns the worker of each running task that is not cut off from the other side. */
   private List<String> workers(ConnectorRole role) {
+    return running(role).filter(task -> !isCutOff(role, task.id())).map(Task::worker).toList();
+  }
+
+  /**
+   * A source's task has the number of its replica, and so of the sender that reads its partition.
+   */
+  private boolean isCutOff(ConnectorRole role, int replica) {
+    return switch (role) {
+      case PICSOU_SOURCE -> paths.hasNoSender(replica);
+      case ETCD_SOURCE ->
+          !paths.reports().isEmpty()
+              && running(ConnectorRole.PICSOU_SOURCE)
+                  .allMatch(receiver -> paths.missingSenders(receiver.id()).contains(replica));
+      default -> false;
+    };
+  }
+
+  private Stream<Task> running(ConnectorRole role) {
     return Stream.ofNullable(connectors.get(role))
         .flatMap(each -> each.tasks().stream())
-        .filter(Task::runs)
-        .map(Task::worker)
-        .toList();
+        .filter(Task::runs);
   }
 }

@@ -2,9 +2,10 @@ package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.picsou.cli.connect.check.OffsetsLogin;
+import io.picsou.cli.connect.check.Tuning;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
-import io.picsou.rsm.etcd.EtcdConfig;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -12,7 +13,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
@@ -70,17 +70,18 @@ final class SettingsCommand implements Callable<Integer> {
               ConnectMirror.ACK_QUORUM);
     }
     Set<String> omitted = new TreeSet<>();
-    if (!mirror.isSetInFile(ConnectorRole.ETCD_SOURCE, EtcdConfig.HISTORY_PROOF)) {
-      omitted.add(EtcdConfig.HISTORY_PROOF + "=true");
-    }
     for (ConnectorRole role : ConnectorRole.values()) {
-      Map<String, String> settings = new TreeMap<>();
-      for (Map.Entry<String, String> each : mirror.settings(role).entrySet()) {
-        if (mirror.needsValidation(role, each.getKey())) {
-          omitted.add(each.getKey() + "=" + each.getValue());
-        } else {
-          settings.put(each.getKey(), each.getValue());
-        }
+      Map<String, String> settings = mirror.settings(role);
+      Tuning.all(mirror, role).entrySet().stream()
+          .filter(each -> !each.getKey().equals(ConnectMirror.ACK_QUORUM))
+          .forEach(each -> omitted.add(each.toString()));
+      Set<String> login = OffsetsLogin.of(mirror, role).keySet();
+      if (!login.isEmpty()) {
+        spec.commandLine()
+            .getErr()
+            .printf(
+                "note: if the workers have exactly-once support and no login for consumers, add %s to %s.%n",
+                String.join(", ", login), mirror.name(role));
       }
       Path file =
           directory.resolve(mirror.sideOf(role).name()).resolve(mirror.name(role) + ".json");

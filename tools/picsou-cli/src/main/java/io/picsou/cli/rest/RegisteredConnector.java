@@ -32,14 +32,14 @@ public record RegisteredConnector(
     }
   }
 
-  /** Returns a setting, or an empty string. */
+  /** Returns a setting, trimmed as Kafka trims it, or an empty string. */
   public String setting(String key) {
-    return settings.getOrDefault(key, "");
+    return settings.getOrDefault(key, "").trim();
   }
 
   /**
-   * Whether a source commits its offsets with its records. Otherwise it may do so only every {@code
-   * offset.flush.interval.ms}, and when it stops.
+   * Whether a source asks to commit its offsets with its records. That is no proof, because a
+   * stored connector keeps running after its workers have lost exactly-once support.
    */
   public boolean isExactlyOnce() {
     return setting("exactly.once.support").equalsIgnoreCase("required");
@@ -55,7 +55,7 @@ public record RegisteredConnector(
 
   /** Returns {@code tasks.max}, which is the number of replicas for a connector of a pair. */
   public int maxTasks() {
-    String value = setting("tasks.max").strip();
+    String value = setting("tasks.max");
     return value.matches("[1-9]\\d{0,3}") ? Integer.parseInt(value) : 1;
   }
 

@@ -127,6 +127,17 @@ public record RestResponse(int status, String body) {
         .anyMatch(each -> each.at("/definition/name").asText().equals(key));
   }
 
+  /** Returns the values that a validation recommends for a setting. */
+  public List<String> recommendedValues(String key) {
+    return json()
+        .path("configs")
+        .valueStream()
+        .filter(each -> each.at("/value/name").asText().equals(key))
+        .flatMap(each -> each.at("/value/recommended_values").valueStream())
+        .map(JsonNode::asText)
+        .toList();
+  }
+
   /** Joins this list with {@code expand=info} and one with {@code expand=status}, by name. */
   public Map<String, RegisteredConnector> connectors(RestResponse statusList) {
     JsonNode statuses = statusList.json();

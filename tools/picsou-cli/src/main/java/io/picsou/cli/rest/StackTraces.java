@@ -55,8 +55,15 @@ final class StackTraces {
             .filter(message -> !WRAPPER.matcher(message).lookingAt())
             .findFirst()
             .orElse(inner);
-    String advice =
-        outer.contains(WRONG_CONVERTER) ? "; set value.converter to ByteArrayConverter" : "";
-    return (outer.contains(inner) ? outer : outer + " (" + inner + ")") + advice;
+    return (outer.contains(inner) ? outer : outer + " (" + inner + ")") + advice(outer, trace);
+  }
+
+  private static String advice(String message, String trace) {
+    if (trace.contains("com.github.luben.zstd")
+        && trace.matches("(?s).*(UnsatisfiedLink|NoClassDefFound|ExceptionInInitializer)Error.*")) {
+      return "; its topic needs zstd-jni, which the worker cannot load. Restart the worker with"
+          + " -DZstdTempFolder set to a writable directory that is not mounted noexec";
+    }
+    return message.contains(WRONG_CONVERTER) ? "; set value.converter to ByteArrayConverter" : "";
   }
 }

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Drains a {@link LinkModel} whose primary is lost. The sink does nothing after the drain has
@@ -160,9 +161,13 @@ class ConnectorDrainTest {
     assertThat(drain().verdict()).isEqualTo(Verdict.FAILED);
   }
 
-  @Test
-  void equalOffsetsDoNotEndTheWaitForAnOldSinkThatWasJustStarted() throws InterruptedException {
+  /** A connector keeps running with "required" after its workers have lost the support. */
+  @ParameterizedTest
+  @ValueSource(strings = {"requested", "required"})
+  void equalOffsetsDoNotEndTheWaitForAnOldSinkThatWasJustStarted(String exactlyOnce)
+      throws InterruptedException {
     model = new LinkModel(FILE);
+    model.settings(PICSOU_SOURCE).put("exactly.once.support", exactlyOnce);
     model.write();
     model.settle();
     model.delayCommits(PICSOU_SOURCE);

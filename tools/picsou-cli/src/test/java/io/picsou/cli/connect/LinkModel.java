@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.picsou.cli.connect.check.Tuning;
 import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
@@ -18,7 +19,6 @@ import io.picsou.cli.process.FakeTime;
 import io.picsou.cli.process.ProgressOutput;
 import io.picsou.cli.rest.ConnectClient.Request;
 import io.picsou.cli.rest.RestResponse;
-import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.drain.DrainResponder;
 import io.picsou.rsm.etcd.internal.records.DrainReport;
 import java.time.Duration;
@@ -96,9 +96,9 @@ final class LinkModel implements Standby {
   LinkModel(Map<String, String> file) {
     for (ConnectorRole role : ConnectorRole.values()) {
       settings.put(role, link(file).settings(role));
+      settings.get(role).putAll(Tuning.all(link(file), role));
       offsets.put(role, new TreeMap<>());
     }
-    settings.get(ConnectorRole.ETCD_SOURCE).put(EtcdConfig.HISTORY_PROOF, "true");
   }
 
   /** Returns the link as a pair file describes it. */

@@ -128,7 +128,7 @@ class LinkUpdateTest {
     String factor = "topic.creation.default.replication.factor";
     model.settings(ConnectorRole.PICSOU_SOURCE).put(factor, "3");
 
-    plan("picsou.receiving.u=0 b." + factor + "=3");
+    plan("picsou.receiving.u=0 b." + factor + "=3 b.topic.creation.default.min.insync.replicas=2");
     assertThat(model.output()).isEmpty();
     plan("picsou.receiving.u=0");
     assertThat(model.output()).anyMatch(line -> line.contains("To keep 3, set b." + factor));

@@ -20,11 +20,16 @@ import java.util.function.Function;
 public final class Preflight {
   private final Map<Side, ConnectCluster> workers;
   private final Function<Side, EtcdConnection> etcd;
+  private final Precedents precedents;
   private final Map<Side, WorkerCheck> checked = new HashMap<>();
   private final Set<Finding> findings = new LinkedHashSet<>();
   private boolean unreachable;
 
-  public Preflight(Map<Side, ConnectCluster> workers, Function<Side, EtcdConnection> etcd) {
+  public Preflight(
+      Map<Side, ConnectCluster> workers,
+      Function<Side, EtcdConnection> etcd,
+      Precedents precedents) {
+    this.precedents = precedents;
     this.etcd = etcd;
     this.workers = workers;
   }
@@ -51,6 +56,7 @@ public final class Preflight {
       attempt(() -> checkConnect(mirror, side));
       attempt(() -> findings.addAll(EtcdCheck.run(mirror, side, etcd.apply(side))));
     }
+    findings.addAll(LinkEndsCheck.findings(mirror));
     findings.addAll(new TlsCheck(mirror).run());
     WorkerCheck from = checked.get(mirror.from());
     WorkerCheck to = checked.get(mirror.to());
@@ -81,13 +87,13 @@ public final class Preflight {
     List<Finding> ofTopics = new ArrayList<>();
     for (ConnectorRole role : ConnectorRole.values()) {
       if (mirror.sideOf(role).equals(side)) {
-        AcceptedSettings accepted = AcceptedSettings.negotiate(cluster, mirror, role);
+        AcceptedSettings accepted = AcceptedSettings.negotiate(cluster, mirror, role, precedents);
         findings.addAll(accepted.findings(mirror, role));
         if (role.isSource()) {
           ofTopics.addAll(new TopicCheck(mirror, role, accepted.settings()).run());
-          RegisteredConnector source = registered.get(mirror.name(role));
-          String inUse = source == null ? null : source.setting(role.topicKey());
-          ofTopics.add(TopicReplication.of(mirror, role, inUse).finding());
+          String inUse =
+              TopicReplication.topicInUse(mirror, role, registered.get(mirror.name(role)));
+          ofTopics.addAll(TopicReplication.of(mirror, role, accepted.settings(), inUse).findings());
         }
       }
     }

@@ -26,7 +26,7 @@ import javax.net.ssl.X509TrustManager;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * Checks that the TLS settings of both ends fit together, which the workers cannot, because each
+ * Checks that the certificates of both ends fit together, which the workers cannot, because each
  * validates one end. It reads the files on this machine. Those of the workers may differ, so it
  * reports no errors.
  */
@@ -36,12 +36,7 @@ record TlsCheck(ConnectMirror link) {
   List<Finding> run() {
     boolean sends = LinkTls.isOn(link.settings(PICSOU_SINK)::get);
     if (sends != LinkTls.isOn(link.settings(PICSOU_SOURCE)::get)) {
-      return List.of(
-          Finding.warning(
-              "only %s uses TLS, so the link cannot connect. Give %s a certificate too, with picsou.ssl.* or picsou.tls.*"
-                  .formatted(
-                      name(sends ? PICSOU_SINK : PICSOU_SOURCE),
-                      name(sends ? PICSOU_SOURCE : PICSOU_SINK))));
+      return List.of(); // LinkEndsCheck reports it.
     }
     return sends
         ? List.of(check(PICSOU_SINK, PICSOU_SOURCE), check(PICSOU_SOURCE, PICSOU_SINK))

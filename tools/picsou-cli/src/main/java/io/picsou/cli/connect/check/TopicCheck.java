@@ -13,7 +13,6 @@ import java.util.concurrent.ExecutionException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.clients.admin.Config;
-import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
@@ -116,13 +115,19 @@ public final class TopicCheck {
                       "has %d partitions, but needs one for each etcd member. Create a topic with %s, and name it in %s.%s")
                   .formatted(partitions, requirements(), side.name(), setting)));
     }
+    return checkConfig(configOf(admin, topic));
+  }
+
+  static Map<String, String> configOf(Admin admin, String topic)
+      throws ExecutionException, InterruptedException {
     ConfigResource resource = new ConfigResource(ConfigResource.Type.TOPIC, topic);
-    Config config = admin.describeConfigs(List.of(resource)).all().get().get(resource);
+    return values(admin.describeConfigs(List.of(resource)).all().get().get(resource));
+  }
+
+  static Map<String, String> values(Config config) {
     Map<String, String> values = new HashMap<>();
-    for (ConfigEntry entry : config.entries()) {
-      values.put(entry.name(), entry.value());
-    }
-    return checkConfig(values);
+    config.entries().forEach(entry -> values.put(entry.name(), entry.value()));
+    return values;
   }
 
   /** Checks the topic's configuration. */
@@ -132,8 +137,8 @@ public final class TopicCheck {
       findings.add(
           Finding.error(about("is compacted, which loses entries. Set cleanup.policy=delete")));
     }
-    long limit = number(config, TopicConfig.MAX_MESSAGE_BYTES_CONFIG, Long.MAX_VALUE);
-    long batch = number(connector, "producer.override.batch.size", 0);
+    long limit = KafkaValues.number(config, TopicConfig.MAX_MESSAGE_BYTES_CONFIG, Long.MAX_VALUE);
+    long batch = KafkaValues.number(connector, "producer.override.batch.size", 0);
     if (limit < batch) {
       findings.add(
           Finding.error(
@@ -151,7 +156,7 @@ public final class TopicCheck {
                       "has max.message.bytes=%d, so a larger deletion fails the task. Raise it, or set %s.%s=%1$d, so that a snapshot replaces such a deletion")
                   .formatted(limit, mirror.from().name(), ConnectMirror.REQUEST_SIZE)));
     }
-    long retention = number(config, TopicConfig.RETENTION_MS_CONFIG, -1);
+    long retention = KafkaValues.number(config, TopicConfig.RETENTION_MS_CONFIG, -1);
     if (retention >= 0 && retention < MIN_RETENTION.toMillis()) {
       findings.add(
           Finding.warning(
@@ -162,13 +167,12 @@ public final class TopicCheck {
     return findings.isEmpty() ? List.of(Finding.ok(about("is suitable"))) : findings;
   }
 
-  private static long number(Map<String, String> settings, String key, long otherwise) {
-    String value = settings.get(key);
-    return value != null && value.matches("-?\\d{1,18}") ? Long.parseLong(value) : otherwise;
-  }
-
   private String about(String text) {
-    return side.name() + ": topic " + topic + " " + text;
+    return "%s: %s %s"
+        .formatted(
+            side.name(),
+            side.settings().containsKey(setting) ? "topic " + topic : "a new topic",
+            text);
   }
 
   private String requirements() {

@@ -1,97 +1,120 @@
 package io.picsou.cli.connect.check;
 
+import static io.picsou.cli.connect.check.NewTopicChoice.FACTOR;
+import static io.picsou.cli.connect.check.NewTopicChoice.MIN_IN_SYNC;
+import static io.picsou.cli.connect.check.NewTopicChoice.WANTED_FACTOR;
+
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.RegisteredConnector;
+import io.picsou.runner.InvalidConfigurationException;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.regex.PatternSyntaxException;
 import org.apache.kafka.clients.admin.Admin;
-import org.apache.kafka.clients.admin.CreateTopicsOptions;
-import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.errors.InvalidReplicationFactorException;
+import org.apache.kafka.common.config.TopicConfig;
 
 /**
- * The replication factor of a source connector's topic. A task fails if it requests more replicas
- * than there are brokers, so three are requested only if Kafka has accepted that in a dry run.
+ * How durable a source connector's topic is. One receiver's acknowledgment completes an entry, so
+ * Kafka must have it on more than one broker.
  *
- * @param settings what to add to the connector that creates the topic
+ * @param settings all settings of the connector, with those that were chosen for a new topic
  */
-public record TopicReplication(Map<String, String> settings, Finding finding) {
-  private static final String FACTOR = "topic.creation.default.replication.factor";
-  private static final String MIN_IN_SYNC = "topic.creation.default.min.insync.replicas";
-  private static final short WANTED = 3;
-
-  /** Returns the factor that a new topic would get, or 0 if the brokers are too few. */
-  interface DryRun {
-    int create(Optional<Short> factor) throws ExecutionException, InterruptedException;
+public record TopicReplication(Map<String, String> settings, List<Finding> findings) {
+  /**
+   * Chooses the settings of a new topic, or checks an existing one.
+   *
+   * @param settings the connector's settings as its workers accept them
+   * @param inUse the topic that the registered connector keeps, or null
+   */
+  public static TopicReplication of(
+      ConnectMirror mirror, ConnectorRole source, Map<String, String> settings, String inUse)
+      throws InterruptedException {
+    Side side = mirror.sideOf(source);
+    String topic = mirror.hasNamedTopic(source) ? mirror.topic(source) : inUse;
+    String obstacle = side.name() + ".command.kafka.bootstrap.servers is not set";
+    try {
+      if (!side.kafka().isEmpty()) {
+        try (Admin admin = TopicCheck.admin(side)) {
+          return topic == null
+              ? choose(mirror, source, settings, request -> TopicDryRun.ask(admin, request))
+              : new TopicReplication(settings, describe(admin, side, topic));
+        }
+      }
+    } catch (ExecutionException
+        | KafkaException
+        | InvalidConfigurationException
+        | PatternSyntaxException e) {
+      obstacle = (e.getCause() == null ? e : e.getCause()).getMessage();
+    }
+    return new TopicReplication(settings, withoutKafka(mirror, source, obstacle));
   }
 
   /**
-   * Chooses the factor of a new topic, or checks that of an existing one.
-   *
-   * @param inUse the topic of the registered connector, or null for a new topic
+   * Returns the topic of a registered connector, or null if the pair file asks for another kind.
    */
-  public static TopicReplication of(ConnectMirror mirror, ConnectorRole source, String inUse)
-      throws InterruptedException {
-    Side side = mirror.sideOf(source);
-    boolean isNamed = mirror.hasNamedTopic(source);
-    String topic = isNamed ? mirror.topic(source) : inUse;
-    String given = mirror.settings(source).getOrDefault(FACTOR, "");
-    if (!isNamed && given.matches("\\d{1,4}")) {
-      return report(side, "new topics", Integer.parseInt(given));
-    }
-    if (side.kafka().isEmpty()) {
-      return unknown(side, isNamed, side.name() + ".command.kafka.bootstrap.servers is not set");
-    }
-    try (Admin admin = TopicCheck.admin(side)) {
-      if (topic == null) {
-        return choose(mirror, source, factor -> dryRun(admin, mirror.topic(source), factor));
-      }
-      var partitions =
-          admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions();
-      return report(
-          side,
-          "topic " + topic,
-          partitions.stream().mapToInt(each -> each.replicas().size()).min().orElse(0));
-    } catch (ExecutionException | KafkaException e) {
-      return unknown(side, isNamed, (e.getCause() == null ? e : e.getCause()).getMessage());
-    }
+  static String topicInUse(
+      ConnectMirror mirror, ConnectorRole source, RegisteredConnector registered) {
+    boolean isKept =
+        registered != null
+            && mirror.settings(source).entrySet().stream()
+                .filter(
+                    each ->
+                        each.getKey().startsWith("topic.creation.")
+                            && mirror.isSetInFile(source, each.getKey()))
+                .allMatch(registered.settings().entrySet()::contains);
+    return isKept ? registered.setting(source.topicKey()) : null;
   }
 
-  static TopicReplication choose(ConnectMirror mirror, ConnectorRole source, DryRun kafka)
+  static TopicReplication choose(
+      ConnectMirror mirror, ConnectorRole source, Map<String, String> settings, TopicDryRun kafka)
       throws ExecutionException, InterruptedException {
     Side side = mirror.sideOf(source);
-    int byDefault = kafka.create(Optional.empty());
-    if (byDefault >= WANTED
-        || mirror.isSetInFile(source, FACTOR)
-        || kafka.create(Optional.of(WANTED)) < WANTED) {
-      return report(side, "new topics", byDefault);
+    NewTopicChoice.Candidate best = new NewTopicChoice(mirror, source, kafka).choose(settings);
+    TopicDryRun.Outcome topic = best.topic();
+    List<Finding> findings = new ArrayList<>();
+    if (!topic.isAccepted()) {
+      // This is no error, because the brokers may create the topic instead of the workers.
+      findings.add(
+          Finding.warning(
+              "%s: Kafka refuses a new topic (%s). Adapt %1$s.topic.creation.default.*, or name an existing topic in %1$s.%s"
+                  .formatted(side.name(), topic.refusal(), source.topicSetting())));
+    } else if (topic.factor() < 0) {
+      findings.addAll(withoutKafka(mirror, source, "the command's user lacks DescribeConfigs"));
+    } else {
+      findings.addAll(report(side, "new topics", topic.factor(), topic.config()));
     }
-    Map<String, String> settings = new HashMap<>(Map.of(FACTOR, "" + WANTED, MIN_IN_SYNC, "2"));
-    settings.keySet().removeIf(key -> mirror.isSetInFile(source, key));
-    return new TopicReplication(settings, report(side, "new topics", WANTED).finding());
+    Map<String, String> omitted = new HashMap<>(settings);
+    omitted.keySet().removeAll(best.settings().keySet());
+    if (!omitted.isEmpty()) {
+      findings.add(
+          Finding.warning(
+              "%s: Kafka refuses %s, so new topics get the brokers' defaults instead"
+                  .formatted(side.name(), KafkaValues.describe(omitted))));
+      findings.addAll(new TopicCheck(mirror, source, best.settings()).checkConfig(topic.config()));
+    }
+    return new TopicReplication(best.settings(), findings);
   }
 
-  private static int dryRun(Admin admin, String topic, Optional<Short> factor)
+  private static List<Finding> describe(Admin admin, Side side, String topic)
       throws ExecutionException, InterruptedException {
+    var partitions =
+        admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions();
+    int factor = partitions.stream().mapToInt(each -> each.replicas().size()).min().orElse(0);
+    Map<String, String> config;
     try {
-      return admin
-          .createTopics(
-              List.of(new NewTopic(topic, Optional.of(1), factor)),
-              new CreateTopicsOptions().validateOnly(true))
-          .replicationFactor(topic)
-          .get();
+      config = TopicCheck.configOf(admin, topic);
     } catch (ExecutionException e) {
-      if (e.getCause() instanceof InvalidReplicationFactorException) {
-        return 0;
-      }
-      throw e;
+      config = Map.of(); // The report says that the minimum is unknown.
     }
+    return report(side, "topic " + topic, factor, config);
   }
 
   /** Returns the earlier choice in a connector's settings, so that the link keeps its topics. */
@@ -121,23 +144,61 @@ public record TopicReplication(Map<String, String> settings, Finding finding) {
             .formatted(side, factor, side, FACTOR));
   }
 
-  private static TopicReplication report(Side side, String topics, int factor) {
+  private static List<Finding> report(
+      Side side, String topics, long factor, Map<String, String> config) {
     String text = "%s: the replication factor of %s is %d".formatted(side.name(), topics, factor);
-    String remedy =
-        ", so the loss of a broker can stop the link and lose entries. With three brokers, set"
-            + " %s.%s=3, or reassign the partitions".formatted(side.name(), FACTOR);
-    return new TopicReplication(
-        Map.of(), factor >= WANTED ? Finding.ok(text) : Finding.warning(text + remedy));
+    if (factor < WANTED_FACTOR) {
+      return List.of(
+          Finding.warning(
+              "%s, so the loss of a broker can stop the link and lose entries. %s, or change the topics in Kafka"
+                  .formatted(text, remedy(side))));
+    }
+    List<Finding> findings = new ArrayList<>(List.of(Finding.ok(text)));
+    long minimum = KafkaValues.number(config, TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, -1);
+    if (minimum < 2) {
+      findings.add(
+          Finding.warning(
+              ("%s: min.insync.replicas of %s is %s, with which one broker can lose acknowledged entries."
+                      + " Make sure that it is 2 in Kafka, or for generated topics set %1$s.%s=2")
+                  .formatted(
+                      side.name(),
+                      topics,
+                      minimum < 0 ? "unknown. Kafka's default is 1" : minimum,
+                      MIN_IN_SYNC)));
+    }
+    if (Boolean.parseBoolean(config.get(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG))) {
+      findings.add(
+          Finding.warning(
+              "%s: unclean.leader.election.enable of %s is true, so a new leader can lack acknowledged entries. Set it to false"
+                  .formatted(side.name(), topics)));
+    }
+    return findings;
   }
 
-  private static TopicReplication unknown(Side side, boolean isNamed, String reason) {
+  /** Reports what the pair file alone shows. */
+  private static List<Finding> withoutKafka(
+      ConnectMirror mirror, ConnectorRole source, String obstacle) {
+    Side side = mirror.sideOf(source);
     String text =
         "%s: the replication factor of the topics cannot be checked (%s)"
-            .formatted(side.name(), reason);
-    String remedy =
-        ". Kafka's default is 1. With three brokers, set %s.%s=3".formatted(side.name(), FACTOR);
-    return new TopicReplication(
-        Map.of(),
-        isNamed ? Finding.unknown(text + ". It should be 3") : Finding.warning(text + remedy));
+            .formatted(side.name(), obstacle);
+    if (mirror.hasNamedTopic(source)) {
+      return List.of(Finding.unknown(text + ". It should be 3, with min.insync.replicas=2"));
+    }
+    Map<String, String> settings = mirror.settings(source);
+    long factor = KafkaValues.number(settings, FACTOR, -1);
+    return factor < 0
+        ? List.of(Finding.warning(text + ". Kafka's default is 1. " + remedy(side)))
+        : report(
+            side,
+            "new topics",
+            factor,
+            Map.of(
+                TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, settings.getOrDefault(MIN_IN_SYNC, "")));
+  }
+
+  private static String remedy(Side side) {
+    return "With three brokers, set %s.%s=3 and %1$s.%s=2"
+        .formatted(side.name(), FACTOR, MIN_IN_SYNC);
   }
 }

@@ -233,6 +233,35 @@ public final class ConnectCluster {
     return get(connectorPath(name) + "/offsets").offsets();
   }
 
+  /** Whether the workers cannot read a source's offsets, as if its consumer cannot log in. */
+  public boolean failsToReadOffsets(String name) throws InterruptedException {
+    // This waits for any rebalance, which would fail the next request too.
+    send(Request.get(connectorPath(name)), retryTimeout());
+    try {
+      return send(Request.get(connectorPath(name) + "/offsets"), VALIDATION_TIMEOUT)
+          .isServerError();
+    } catch (RsmException e) {
+      // A consumer with the wrong protocol hangs. Workers that are down fail this request as well.
+      return send(Request.get(connectorPath(name)), retryTimeout()).isSuccess();
+    }
+  }
+
+  /**
+   * Returns the values that the listed workers recommend for a setting, or nothing if none is known
+   * to define it.
+   */
+  public Optional<List<String>> recommendedValues(
+      String name, Map<String, String> settings, String key) throws InterruptedException {
+    List<String> values = new ArrayList<>();
+    boolean isDefined = false;
+    for (ConnectCluster worker : answeringWorkers()) {
+      RestResponse response = worker.send(validation(name, settings), VALIDATION_TIMEOUT);
+      isDefined |= response.definesSetting(key);
+      values.addAll(response.recommendedValues(key));
+    }
+    return isDefined ? Optional.of(values) : Optional.empty();
+  }
+
   /** Contacts all listed workers, and does not wait for them. */
   public void contact(FirstContact round) {
     if (contact == null) {

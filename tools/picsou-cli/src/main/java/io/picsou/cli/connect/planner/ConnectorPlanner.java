@@ -148,6 +148,10 @@ public final class ConnectorPlanner {
     if (state.received() >= goal.sequence()) {
       return Optional.empty();
     }
+    List<String> failures = failures(state.connectors().values(), null, journal.now());
+    if (!failures.isEmpty()) {
+      return Optional.of(Result.failed(String.join(" ", failures)));
+    }
     if (journal.isIdleFor(goal.timeout()) && journal.has(READ_OFFSETS, PICSOU_SOURCE)) {
       return Optional.of(
           Result.failed(

@@ -63,7 +63,7 @@ public sealed interface Goal {
   record Delivered(long sequence, Duration timeout) implements Goal {
     @Override
     public List<ConnectorRole> roles() {
-      return List.of(ConnectorRole.PICSOU_SOURCE);
+      return List.of(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SOURCE);
     }
   }
 

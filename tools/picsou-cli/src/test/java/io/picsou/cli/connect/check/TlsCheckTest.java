@@ -49,7 +49,7 @@ class TlsCheckTest {
     X509Bundle ca = authority();
     assertThat(findings()).startsWith("[ok: ").contains("not encrypted");
     secure(a, new CertificateBuilder(), ca);
-    assertThat(findings()).contains("warning: only a uses TLS");
+    assertThat(findings()).doesNotContain("ok: ");
     secure(b, new CertificateBuilder(), authority());
     assertThat(findings()).contains("warning: a: ", "b does not accept");
     secure(

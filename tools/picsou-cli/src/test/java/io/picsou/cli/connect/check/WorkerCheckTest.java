@@ -276,26 +276,4 @@ class WorkerCheckTest {
         .extracting(Finding::level)
         .containsExactly(level);
   }
-
-  @ParameterizedTest
-  @CsvSource({"1,1,,WARNING", "2,2,,WARNING", "3,1,3,OK", "5,4,,OK"})
-  void requestsThreeReplicasWhereThatIsPossibleAndNeeded(
-      int brokers, int byDefault, String requested, Finding.Level level) throws Exception {
-    TopicReplication choice =
-        TopicReplication.choose(
-            link(Map.of()),
-            ConnectorRole.PICSOU_SOURCE,
-            factor -> factor.map(wanted -> wanted <= brokers ? (int) wanted : 0).orElse(byDefault));
-    assertThat(choice.settings().get("topic.creation.default.replication.factor"))
-        .isEqualTo(requested);
-    assertThat(choice.finding().level()).isEqualTo(level);
-  }
-
-  @Test
-  void warnsIfItCannotAskKafkaForTheReplicationFactor() throws InterruptedException {
-    TopicReplication choice =
-        TopicReplication.of(link(Map.of()), ConnectorRole.PICSOU_SOURCE, null);
-    assertThat(choice.settings()).isEmpty();
-    assertThat(choice.finding().toString()).startsWith("warning: b: the replication factor");
-  }
 }

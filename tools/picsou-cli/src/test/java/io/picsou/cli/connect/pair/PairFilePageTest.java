@@ -2,11 +2,13 @@ package io.picsou.cli.connect.pair;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.cli.connect.check.Tuning;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,6 +32,7 @@ class PairFilePageTest {
 
   @Test
   void theDefaultsAreThoseOfEachConnector() throws IOException {
+    List<String> documentedElsewhere = new ArrayList<>();
     for (ConnectorRole role : ConnectorRole.values()) {
       String type = role.type().replaceFirst(".*\\.(\\w+)Connector", "`$1`");
       String row = "\\| (All|%s|%s) \\|.*".formatted(role.isSource() ? "Sources" : "Sinks", type);
@@ -40,8 +43,18 @@ class PairFilePageTest {
               .flatMap(line -> code(line).stream())
               .filter(each -> each.contains("="))
               .toList();
+      Map<String, String> settings = LINK.settings(role);
+      Tuning.all(LINK, role)
+          .forEach(
+              (key, value) -> {
+                if (key.contains(".override.")) {
+                  settings.put(key, value);
+                } else {
+                  documentedElsewhere.add(key + "=" + value);
+                }
+              });
       List<String> defaults =
-          LINK.settings(role).entrySet().stream()
+          settings.entrySet().stream()
               .filter(each -> isAllowedWithoutSide(each.getKey()))
               .map(each -> each.getKey() + "=" + each.getValue())
               .toList();
@@ -50,6 +63,8 @@ class PairFilePageTest {
           .as("defaults of %s", role)
           .containsExactlyInAnyOrderElementsOf(defaults);
     }
+    assertThat(code(section("Defaults that depend on the workers")))
+        .containsAll(documentedElsewhere);
   }
 
   @Test

@@ -1,0 +1,48 @@
+package io.picsou.cli.connect.check;
+
+import io.picsou.cli.connect.pair.ConnectCluster;
+import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.connect.pair.Side;
+import io.picsou.cli.rest.RegisteredConnector;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Finds the connector that shows which settings work at a side. Not thread-safe. */
+public final class Precedents {
+  /**
+   * What is known of a connector's predecessor.
+   *
+   * @param connector null if there is none
+   * @param isBinding whether its successor must not try further defaults on Kafka's clients
+   */
+  record Precedent(RegisteredConnector connector, boolean isBinding) {
+    Map<String, String> settings() {
+      return connector == null ? Map.of() : connector.settings();
+    }
+
+    boolean hasFailed() {
+      return connector != null && !connector.failures().isEmpty();
+    }
+  }
+
+  /** In either direction, a side has one source and one sink. */
+  private record Slot(Side side, boolean isSource) {}
+
+  private final Map<Slot, RegisteredConnector> kept = new HashMap<>();
+
+  /**
+   * Makes the connectors of a link binding, also for the link that replaces it after a failover.
+   */
+  public void keep(ConnectMirror link, Map<ConnectorRole, RegisteredConnector> found) {
+    found.forEach(
+        (role, connector) -> kept.put(new Slot(link.sideOf(role), role.isSource()), connector));
+  }
+
+  Precedent of(ConnectCluster workers, ConnectMirror link, ConnectorRole role)
+      throws InterruptedException {
+    RegisteredConnector binding = kept.get(new Slot(link.sideOf(role), role.isSource()));
+    return new Precedent(
+        workers.connectors().getOrDefault(link.name(role), binding), binding != null);
+  }
+}
