@@ -3,6 +3,15 @@
 groups:
   - name: picsou
     rules:
+      # The alerts leave out connectors that are known to have another class, and read Connect's metrics under the names of
+      # jmx-exporter.yml or of Strimzi's rules. Those may lack the class, so adapt the patterns if you name the connectors yourself.
+      - record: picsou:other_connectors
+        expr: max by (job, connector) (max_over_time(kafka_connect_connector_connector_class{connector_class!~"io.picsou.*"}[1h]))
+      - record: picsou:running_tasks
+        expr: >-
+          sum by (job, connector) (kafka_connect_running_tasks
+            or kafka_connect_worker_connector_running_task_count{connector=~".*(etcd|picsou)-(source|sink)"})
+
       # An unknown age is NaN, for which every comparison is false.
       - alert: PicsouCopyOld
         expr: max by (job, connector) (picsou_sink_copy_age_seconds >= 0) > 60
@@ -22,24 +31,33 @@ groups:
           runbook: "docs/monitoring.md#picsoucopyageunknown"
 
       - alert: PicsouConnectorFailed
-        expr: kafka_connect_failed_tasks > 0
+        expr: >-
+          (kafka_connect_failed_tasks or kafka_connect_worker_connector_failed_task_count{connector=~".*(etcd|picsou)-(source|sink)"}) > 0
+          unless on (job, connector) picsou:other_connectors
         for: 1m
         annotations:
           summary: "Connector {{ $labels.connector }} has failed. Its status says why."
           runbook: "docs/monitoring.md#picsouconnectorfailed"
 
       # Connect does not count a task as failed if it fails while the worker builds its clients or converters.
+      # The counter covers all connectors, so it matters only while one of Picsou's is new or lacks a task.
       - alert: PicsouTaskStartFailed
-        expr: increase(kafka_connect_task_startup_failures_total[15m]) > 0
+        expr: >-
+          increase(kafka_connect_task_startup_failures_total[15m]) > 0
+          and on (job) (
+            (kafka_connect_connector_status or picsou:running_tasks offset 20m)
+            unless on (job, connector) picsou:other_connectors
+            unless on (job, connector) (picsou:running_tasks >= (picsou:running_tasks offset 20m > 0)))
         annotations:
           summary: "A task has failed to start on {{ $labels.instance }}. Run picsou status."
           runbook: "docs/monitoring.md#picsoutaskstartfailed"
 
-      # Also for a connector that is stopped or paused. Adapt the pattern if you name the connectors yourself.
+      # Also for a connector that is stopped or paused.
       - alert: PicsouConnectorNotRunning
         expr: >-
-          max by (connector) (kafka_connect_connector_status{connector=~".*(etcd|picsou)-(source|sink)"})
-          unless sum by (connector) (kafka_connect_running_tasks) > 0
+          max by (connector) (kafka_connect_connector_status{connector=~".*(etcd|picsou)-(source|sink)"}
+            unless on (job, connector) picsou:other_connectors)
+          unless sum by (connector) (picsou:running_tasks) > 0
         for: 5m
         annotations:
           summary: "Connector {{ $labels.connector }} has no running task."

@@ -1,7 +1,8 @@
 # Rules for Prometheus' JMX exporter in a Connect worker:
 #   KAFKA_OPTS=-javaagent:jmx_prometheus_javaagent.jar=9404:jmx-exporter.yml
 # docs/configuration.md says what the metrics mean: LagEntries of a sink is picsou_sink_lag_entries.
-# If the worker already has an exporter, insert all rules but the last before its own.
+# If the worker already has an exporter, insert only the rules for io.picsou before its own.
+# The first rule that matches wins, so the others would rename the metrics of every connector in the cluster.
 # A worker has thousands of metrics, so each rule that ignores the value caches its matches.
 rules:
   # `make docs` generates the rules for Picsou's metrics.
@@ -60,6 +61,7 @@ rules:
       connector: $2
       partition: $3
 
+  # Leave out the remaining rules if the worker already has an exporter.
   - pattern: 'kafka.connect<type=connect-worker-metrics, connector="?(.+?)"?><>connector-failed-task-count: .*'
     cache: true
     name: kafka_connect_failed_tasks
@@ -83,6 +85,13 @@ rules:
     labels:
       connector: $1
       status: $2
+  - pattern: 'kafka.connect<type=connector-metrics, connector="?(.+?)"?><>connector-class: (\S+)'
+    name: kafka_connect_connector_connector_class
+    type: GAUGE
+    value: 1
+    labels:
+      connector: $1
+      connector_class: $2
 
   # All other metrics of Connect and its clients keep the exporter's default names.
   - pattern: '.*'

@@ -22,7 +22,10 @@ class DashboardTest {
   private static final Path EXAMPLES = Path.of("..", "examples");
   private static final Pattern RULE =
       Pattern.compile("pattern: '(.+)'\\n(?:.*\\n)*?    name: (\\S+)\\n    type: (\\w+)");
-  private static final Pattern METRIC = Pattern.compile("\\b(?:picsou|kafka)_\\w+");
+
+  /** It skips the alternative names of Strimzi's rules. */
+  private static final Pattern METRIC =
+      Pattern.compile("\\b(?:picsou|kafka)_(?!connect_worker_)\\w+");
 
   @Test
   void theDashboardQueriesOnlyExportedMetrics() throws IOException {
@@ -101,6 +104,7 @@ class DashboardTest {
             ofConnector + "connector-failed-task-count: 0",
             ofConnector + "connector-running-task-count: 0",
             "kafka.connect<type=connect-worker-metrics><>task-startup-failure-total: 0",
+            "kafka.connect<type=connector-metrics, connector=c><>connector-class: a.B",
             "kafka.connect<type=connector-metrics, connector=c><>status: stopped"));
   }
 

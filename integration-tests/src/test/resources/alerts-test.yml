@@ -1,0 +1,84 @@
+# AlertRulesIT runs these cases with promtool.
+rule_files: [../../../../examples/prometheus/alerts.yml]
+tests:
+  - name: Another team's connector fails.
+    interval: 1m
+    input_series:
+      - {series: 'kafka_connect_connector_connector_class{job="j", connector="writer", connector_class="io.picsou.connect.sink.FileSinkConnector"}', values: 1x40}
+      - {series: 'kafka_connect_connector_status{job="j", connector="writer"}', values: 1x40}
+      - {series: 'kafka_connect_failed_tasks{job="j", connector="writer"}', values: 0x40}
+      - {series: 'kafka_connect_running_tasks{job="j", connector="writer"}', values: 3x40}
+      - {series: 'kafka_connect_connector_connector_class{job="j", connector="billing-etcd-sink", connector_class="com.example.Sink"}', values: 1x40}
+      - {series: 'kafka_connect_connector_status{job="j", connector="billing-etcd-sink"}', values: 1x40}
+      - {series: 'kafka_connect_failed_tasks{job="j", connector="billing-etcd-sink"}', values: 1x40}
+      - {series: 'kafka_connect_running_tasks{job="j", connector="billing-etcd-sink"}', values: 0x40}
+      - {series: 'kafka_connect_task_startup_failures_total{job="j"}', values: 0x30 1x10}
+    promql_expr_test:
+      - expr: count by (alertname, connector) (ALERTS)
+        eval_time: 38m
+        exp_samples: []
+
+  - name: A connector of Picsou fails, with any name.
+    interval: 1m
+    input_series:
+      - {series: 'kafka_connect_connector_connector_class{job="j", connector="writer", connector_class="io.picsou.connect.sink.FileSinkConnector"}', values: 1x40}
+      - {series: 'kafka_connect_connector_status{job="j", connector="writer"}', values: 1x40}
+      - {series: 'kafka_connect_failed_tasks{job="j", connector="writer"}', values: 1x40}
+      - {series: 'kafka_connect_running_tasks{job="j", connector="writer"}', values: 2x40}
+    promql_expr_test:
+      - expr: count by (alertname, connector) (ALERTS)
+        eval_time: 38m
+        exp_samples:
+          - {labels: '{alertname="PicsouConnectorFailed", connector="writer"}', value: 1}
+
+  - name: The exporter's rules lack the class.
+    interval: 1m
+    input_series:
+      - {series: 'kafka_connect_connector_status{job="j", connector="writer"}', values: 1x40}
+      - {series: 'kafka_connect_failed_tasks{job="j", connector="writer"}', values: 1x40}
+      - {series: 'kafka_connect_running_tasks{job="j", connector="writer"}', values: 2x40}
+    promql_expr_test:
+      - expr: count by (alertname, connector) (ALERTS)
+        eval_time: 38m
+        exp_samples:
+          - {labels: '{alertname="PicsouConnectorFailed", connector="writer"}', value: 1}
+
+  - name: One of three tasks does not start.
+    interval: 1m
+    input_series:
+      - {series: 'kafka_connect_connector_connector_class{job="j", connector="writer", connector_class="io.picsou.connect.sink.FileSinkConnector"}', values: 1x40}
+      - {series: 'kafka_connect_connector_status{job="j", connector="writer"}', values: 1x40}
+      - {series: 'kafka_connect_failed_tasks{job="j", connector="writer"}', values: 0x40}
+      - {series: 'kafka_connect_running_tasks{job="j", connector="writer"}', values: 3x30 2x10}
+      - {series: 'kafka_connect_task_startup_failures_total{job="j"}', values: 0x30 1x10}
+    promql_expr_test:
+      - expr: count by (alertname, connector) (ALERTS)
+        eval_time: 38m
+        exp_samples:
+          - {labels: '{alertname="PicsouTaskStartFailed"}', value: 1}
+
+  - name: A connector is stopped.
+    interval: 1m
+    input_series:
+      - {series: 'kafka_connect_connector_connector_class{job="j", connector="a-to-b-etcd-sink", connector_class="io.picsou.connect.sink.EtcdSinkConnector"}', values: 1x40}
+      - {series: 'kafka_connect_connector_status{job="j", connector="a-to-b-etcd-sink"}', values: 1x40}
+      - {series: 'kafka_connect_failed_tasks{job="j", connector="a-to-b-etcd-sink"}', values: 0x40}
+      - {series: 'kafka_connect_running_tasks{job="j", connector="a-to-b-etcd-sink"}', values: 0x40}
+    promql_expr_test:
+      - expr: count by (alertname, connector) (ALERTS)
+        eval_time: 38m
+        exp_samples:
+          - {labels: '{alertname="PicsouConnectorNotRunning", connector="a-to-b-etcd-sink"}', value: 1}
+
+  - name: The worker has Strimzi's rules.
+    interval: 1m
+    input_series:
+      - {series: 'kafka_connect_worker_connector_failed_task_count{job="j", connector="billing"}', values: 1x40}
+      - {series: 'kafka_connect_worker_connector_failed_task_count{job="j", connector="a-to-b-etcd-sink"}', values: 1x40}
+      - {series: 'kafka_connect_worker_connector_running_task_count{job="j", connector="a-to-b-etcd-sink"}', values: 2x40}
+      - {series: 'kafka_connect_connector_status{job="j", connector="a-to-b-etcd-sink"}', values: 1x40}
+    promql_expr_test:
+      - expr: count by (alertname, connector) (ALERTS)
+        eval_time: 38m
+        exp_samples:
+          - {labels: '{alertname="PicsouConnectorFailed", connector="a-to-b-etcd-sink"}', value: 1}
