@@ -37,16 +37,20 @@ final class KafkaProcess implements AutoCloseable {
 
   private final KafkaBrokers broker;
 
-  private KafkaProcess(Path directory) {
+  private KafkaProcess(Path directory, KafkaJvm jvm) {
     List<Host> hosts = List.of(new Host("broker", "localhost", List.of()));
-    broker = new KafkaBrokers(directory, hosts, KafkaJvm.USUAL.withHeap("512m"));
+    broker = new KafkaBrokers(directory, hosts, jvm.withHeap("512m"));
     Unchecked.run(() -> broker.configure(SETTINGS));
     Unchecked.run(broker::format);
   }
 
   /** Starts a broker with its data and log in {@code directory} and waits until it answers. */
   static KafkaProcess start(Path directory) {
-    KafkaProcess kafka = new KafkaProcess(directory);
+    return start(directory, KafkaJvm.USUAL);
+  }
+
+  static KafkaProcess start(Path directory, KafkaJvm jvm) {
+    KafkaProcess kafka = new KafkaProcess(directory, jvm);
     kafka.restart();
     return kafka;
   }

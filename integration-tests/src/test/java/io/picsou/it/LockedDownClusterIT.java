@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.picsou.cli.Picsou;
+import io.picsou.it.LockedDownSide.Policy;
 import io.picsou.rsm.etcd.EtcdClient;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -19,11 +20,11 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Replicates and fails over with all restrictions of docs/connect-clusters.md at once, and with
- * only the ACLs that the page lists.
+ * Operates a pair under the restrictions of docs/connect-clusters.md, with exactly the permissions
+ * of docs/guides/security.md.
  */
 @Tag("slow")
 class LockedDownClusterIT {
@@ -34,17 +35,22 @@ class LockedDownClusterIT {
   private List<String> settings;
 
   @ParameterizedTest
-  @ValueSource(strings = {"oldest", "newest"})
-  void replicatesAndFailsOver(String version) throws Exception {
-    Path work = WORK.resolve(version);
+  @CsvSource({
+    "oldest, NO_OVERRIDES",
+    "oldest, OWN_LOGIN",
+    "newest, NO_OVERRIDES",
+    "newest, OWN_LOGIN"
+  })
+  void replicatesAndFailsOver(String version, Policy policy) throws Exception {
+    Path work = WORK.resolve(version + "-" + policy);
     Path libs = version.equals("oldest") ? TestFiles.kafkaLibs() : TestFiles.newestKafkaLibs();
     Path plugins = work.resolve("plugins");
     TestFiles.unpack(TestFiles.sourceArchive(), plugins);
     TestFiles.unpack(TestFiles.sinkArchive(), plugins);
     try (SecuredKafka kafka =
             new SecuredKafka(work.resolve("kafka"), new KafkaJvm(libs, List.of()));
-        LockedDownSide a = new LockedDownSide("a", work, kafka);
-        LockedDownSide b = new LockedDownSide("b", work, kafka)) {
+        LockedDownSide a = new LockedDownSide("a", work, kafka, policy);
+        LockedDownSide b = new LockedDownSide("b", work, kafka, policy)) {
       a.start(plugins, libs);
       b.start(plugins, libs);
       a.awaitWorker();
@@ -54,15 +60,22 @@ class LockedDownClusterIT {
       try (EtcdClient atA = a.client();
           EtcdClient atB = b.client()) {
         put(atA, "old", "1");
-        assertCheckReportsMisconfiguration(a, b, atB);
-        moveClients(kafka, atA, atB);
+        if (policy == Policy.NO_OVERRIDES) {
+          assertCheckReportsMisconfiguration(a, b, atB);
+          moveClients(kafka, atA, atB);
+          assertThat(Files.readString(b.log()).contains("is of another link"))
+              .as("skipped")
+              .isTrue();
+        } else {
+          changeAndFailOver(atA, atB);
+        }
       }
       for (LockedDownSide side : List.of(a, b)) {
         assertThat(Files.readString(side.log()).contains("pa$$word"))
             .as("password in log")
             .isFalse();
+        assertThat(side.refusedRequests()).isEmpty();
       }
-      assertThat(Files.readString(b.log()).contains("is of another link")).as("skipped").isTrue();
     }
   }
 
@@ -100,8 +113,8 @@ class LockedDownClusterIT {
 
     connect(0, "failover", "b");
     put(atB, "moved", "b");
-    atB.delete("old");
-    expected.remove("old");
+    atB.delete("app/old");
+    expected.remove("app/old");
     awaitCopy(atA);
 
     // The first sink may have committed all of its records, which would leave none to skip.
@@ -116,9 +129,32 @@ class LockedDownClusterIT {
     awaitCopy(atA);
   }
 
+  /** Uses the remaining requests and stored keys: a change in place, a handover and a drain. */
+  private void changeAndFailOver(EtcdClient atA, EtcdClient atB) throws IOException {
+    writePairFile();
+    assertThat(connect(0, "start", "a", "b"))
+        .contains("added the consumer's login")
+        .doesNotContain("cannot be checked");
+    writePairFile("poll.max.records=5000");
+    assertThat(connect(0, "start", "a", "b"))
+        .contains("changed the settings")
+        .doesNotContain("cannot be checked");
+    writePairFile("topic.creation.default.retention.ms=-1");
+    assertThat(connect(0, "start", "a", "b")).contains("Handing the link over");
+    assertThat(connect(0, "failover", "b")).doesNotContain("added the consumer's login");
+    put(atB, "moved", "b");
+    awaitCopy(atA);
+    connect(0, "status", "--max-age-seconds=0");
+    connect(0, "verify");
+    assertThat(connect(0, "failover", "a", "--lost")).contains("has applied everything");
+    put(atA, "moved", "a");
+    awaitCopy(atB);
+    connect(0, "stop", "--remove");
+  }
+
   private void put(EtcdClient cluster, String key, String value) {
-    cluster.put(key, value);
-    expected.put(key, value);
+    cluster.put("app/" + key, value);
+    expected.put("app/" + key, value);
   }
 
   private void awaitCopy(EtcdClient cluster) {

@@ -1,7 +1,5 @@
 package io.picsou.it;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import io.picsou.local.LocalPorts;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
@@ -16,32 +14,29 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import org.apache.kafka.common.acl.AccessControlEntry;
-import org.apache.kafka.common.acl.AclBinding;
-import org.apache.kafka.common.acl.AclOperation;
-import org.apache.kafka.common.acl.AclPermissionType;
-import org.apache.kafka.common.resource.PatternType;
-import org.apache.kafka.common.resource.ResourcePattern;
-import org.apache.kafka.common.resource.ResourceType;
 
-/**
- * One side of a pair with strict security. Its etcd requires a login. Its worker allows no client
- * overrides, creates no topics, has no exactly-once support, and is behind a gateway with a login.
- */
+/** One side of a pair whose etcd, Kafka and REST API grant only the documented permissions. */
 final class LockedDownSide implements AutoCloseable {
-  /** Matches a row of the manual's table of ACLs, which is written for side a. */
-  private static final Pattern ACL =
-      Pattern.compile("(?m)^\\| (Topic|Group) \\| `([\\w-]+)` \\| ([\\w, ]+) \\|");
+  /** What the worker lets connectors do. */
+  enum Policy {
+    /** It allows no client overrides, creates no topics, and has no exactly-once support. */
+    NO_OVERRIDES,
+    /**
+     * It creates topics and has exactly-once support, but connectors must bring their own login.
+     */
+    OWN_LOGIN
+  }
 
-  private static final Path MANUAL = Path.of("..", "docs", "guides", "security.md");
+  private static final List<String> CLIENTS = List.of("producer.", "consumer.", "admin.");
+  private static final String LOGIN = "sasl.jaas.config";
   private static final int MEMBERS = Integer.getInteger("picsou.replicas", 1);
   private static final Duration TIMEOUT = Duration.ofMinutes(4);
   private static final Host HOST = new Host("worker", "localhost", List.of());
 
   private final String name;
+  private final boolean hasOwnLogin;
   private final Path directory;
   private final SecuredKafka kafka;
   private final Path secrets;
@@ -49,7 +44,8 @@ final class LockedDownSide implements AutoCloseable {
   private ConnectWorkers worker;
   private RestGateway gateway;
 
-  LockedDownSide(String name, Path work, SecuredKafka kafka) throws IOException {
+  LockedDownSide(String name, Path work, SecuredKafka kafka, Policy policy) throws IOException {
+    hasOwnLogin = policy == Policy.OWN_LOGIN;
     this.name = name;
     this.kafka = kafka;
     directory = Files.createDirectories(work.resolve(name));
@@ -75,8 +71,23 @@ final class LockedDownSide implements AutoCloseable {
     etcdctl("role", "add", "reader");
     etcdctl("role", "grant-permission", "reader", "--prefix", "read", "");
     etcdctl("user", "grant-role", "reader", "reader");
+    etcdctl("user", "add", "picsou:" + password("etcd"));
+    etcdctl("role", "add", "picsou");
+    for (Map.Entry<String, String> each : DocumentedPermissions.etcd().entrySet()) {
+      etcdctl("role", "grant-permission", "picsou", "--prefix", each.getValue(), each.getKey());
+    }
+    etcdctl("user", "grant-role", "picsou", "picsou");
     etcdctl("auth", "enable");
-    kafka.addUser(name, password("kafka"), documentedAcls());
+    Set<String> needs =
+        hasOwnLogin
+            ? Set.of("Always", "With generated topics", "With exactly-once support")
+            : Set.of("Always", "With named topics");
+    for (String principal : List.of("Workers", "Connectors", "Command")) {
+      kafka.addUser(
+          name + "-" + principal,
+          password("kafka"),
+          DocumentedPermissions.acls(name, principal, needs));
+    }
     for (String topic : List.of("config", "offset", "status")) {
       kafka.createTopic("worker-" + name + "-" + topic, 1, Map.of("cleanup.policy", "compact"));
     }
@@ -112,25 +123,12 @@ final class LockedDownSide implements AutoCloseable {
     }
   }
 
-  private List<AclBinding> documentedAcls() throws IOException {
-    List<AclBinding> acls = new ArrayList<>();
-    for (MatchResult row : ACL.matcher(Files.readString(MANUAL)).results().toList()) {
-      String resource =
-          Pattern.compile("\\b[ab]\\b")
-              .matcher(row.group(2))
-              .replaceAll(side -> side.group().equals(name) ? "a" : "b");
-      ResourcePattern pattern =
-          new ResourcePattern(ResourceType.fromString(row.group(1)), resource, PatternType.LITERAL);
-      for (String operation : row.group(3).split(", ", -1)) {
-        AclOperation allowed = AclOperation.fromString(operation.replace("Configs", "_Configs"));
-        acls.add(
-            new AclBinding(
-                pattern,
-                new AccessControlEntry("User:" + name, "*", allowed, AclPermissionType.ALLOW)));
-      }
-    }
-    assertThat(acls).as("ACLs in " + MANUAL).isNotEmpty();
-    return acls;
+  List<String> refusedRequests() {
+    return gateway.refused();
+  }
+
+  private Map<String, String> kafkaClient(String principal, String provider) {
+    return kafka.client(name + "-" + principal, secret(provider, "kafka"));
   }
 
   private Properties workerProperties(Path plugins) {
@@ -139,17 +137,20 @@ final class LockedDownSide implements AutoCloseable {
     all.put("plugin.path", plugins.toString());
     all.put("key.converter", "org.apache.kafka.connect.json.JsonConverter");
     all.put("value.converter", "org.apache.kafka.connect.json.JsonConverter");
-    all.put("exactly.once.source.support", "disabled");
-    all.put("connector.client.config.override.policy", "None");
-    all.put("topic.creation.enable", "false");
+    all.put("exactly.once.source.support", hasOwnLogin ? "enabled" : "disabled");
+    all.put("connector.client.config.override.policy", hasOwnLogin ? "Principal" : "None");
+    all.put("topic.creation.enable", Boolean.toString(hasOwnLogin));
     all.put("config.providers", "vault");
     all.put(
         "config.providers.vault.class",
         "org.apache.kafka.common.config.provider.FileConfigProvider");
-    for (String client : List.of("", "producer.", "consumer.", "admin.")) {
-      kafka
-          .client(name, secret("vault", "kafka"))
-          .forEach((key, value) -> all.put(client + key, value));
+    all.put("consumer.isolation.level", "read_committed");
+    all.putAll(kafkaClient("Workers", "vault"));
+    for (String client : CLIENTS) {
+      kafkaClient("Connectors", "vault").forEach((key, value) -> all.put(client + key, value));
+      if (hasOwnLogin) {
+        all.remove(client + LOGIN);
+      }
     }
     return all;
   }
@@ -166,18 +167,23 @@ final class LockedDownSide implements AutoCloseable {
         new ArrayList<>(
             List.of(
                 "etcd.endpoints=" + etcd.endpoints(),
-                "etcd.user=root",
+                "etcd.user=picsou",
+                "etcd.include.prefixes=app/",
                 "etcd.password=" + secret("vault", "etcd"),
                 "command.etcd.password=" + secret("file", "etcd"),
                 "workers=" + gateway.url(),
                 "workers.user=operator",
                 "workers.password=" + secret("file", "rest"),
-                "topic.sent=picsou-" + name + "-sent",
-                "topic.received=picsou-" + name + "-received",
                 "picsou.receiving.places=" + ports,
                 "picsou.listen=" + ports));
-    kafka
-        .client(name, secret("file", "kafka"))
+    if (hasOwnLogin) {
+      String login = kafkaClient("Connectors", "vault").get(LOGIN);
+      CLIENTS.forEach(client -> lines.add(client + "override." + LOGIN + "=" + login));
+    } else {
+      lines.add("topic.sent=picsou-" + name + "-sent");
+      lines.add("topic.received=picsou-" + name + "-received");
+    }
+    kafkaClient("Command", "file")
         .forEach((key, value) -> lines.add("command.kafka." + key + "=" + value));
     return lines.stream().map(line -> name + "." + line).toList();
   }

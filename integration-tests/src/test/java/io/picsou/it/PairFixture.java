@@ -36,6 +36,10 @@ final class PairFixture implements AutoCloseable {
 
   /** Starts the servers, and writes the pair file. It starts no connector. */
   PairFixture(Path directory) throws IOException {
+    this(directory, KafkaJvm.USUAL);
+  }
+
+  PairFixture(Path directory, KafkaJvm broker) throws IOException {
     this.directory = directory;
     Path plugins = directory.resolve("plugins");
     TestFiles.unpack(TestFiles.sourceArchive(), plugins);
@@ -45,7 +49,7 @@ final class PairFixture implements AutoCloseable {
       servers.register(a::close);
       b = EtcdCluster.start(directory.resolve("b"), 1);
       servers.register(b::close);
-      kafka = KafkaProcess.start(directory.resolve("kafka"));
+      kafka = KafkaProcess.start(directory.resolve("kafka"), broker);
       servers.register(kafka::close);
       worker =
           ConnectProcess.start(

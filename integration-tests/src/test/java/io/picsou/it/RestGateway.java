@@ -12,8 +12,14 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Pattern;
 
-/** A gateway in front of a worker's REST API, with a base path and basic authentication. */
+/**
+ * A gateway in front of a worker's REST API, with a base path and basic authentication. It allows
+ * only the documented requests.
+ */
 final class RestGateway implements AutoCloseable {
   private static final String BASE = "/connect";
 
@@ -21,6 +27,8 @@ final class RestGateway implements AutoCloseable {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final HttpServer server;
   private final String worker;
+  private final Pattern allowed = DocumentedPermissions.requests();
+  private final List<String> refused = new CopyOnWriteArrayList<>();
 
   /**
    * Starts the gateway.
@@ -46,9 +54,20 @@ final class RestGateway implements AutoCloseable {
     return "http://127.0.0.1:" + server.getAddress().getPort() + BASE;
   }
 
+  List<String> refused() {
+    return refused;
+  }
+
   private void forward(HttpExchange exchange) throws IOException {
     String path = exchange.getRequestURI().toString().substring(BASE.length());
     byte[] body = exchange.getRequestBody().readAllBytes();
+    String line = exchange.getRequestMethod() + " " + path.replaceFirst("\\?.*", "");
+    if (!allowed.matcher(line).matches()) {
+      refused.add(line);
+      exchange.sendResponseHeaders(403, -1);
+      exchange.close();
+      return;
+    }
     HttpRequest request =
         HttpRequest.newBuilder(URI.create(worker + path))
             .timeout(Duration.ofMinutes(2))
