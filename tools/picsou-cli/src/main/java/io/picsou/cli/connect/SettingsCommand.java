@@ -72,9 +72,15 @@ final class SettingsCommand implements Callable<Integer> {
     Set<String> omitted = new TreeSet<>();
     for (ConnectorRole role : ConnectorRole.values()) {
       Map<String, String> settings = mirror.settings(role);
-      Tuning.all(mirror, role).entrySet().stream()
-          .filter(each -> !each.getKey().equals(ConnectMirror.ACK_QUORUM))
-          .forEach(each -> omitted.add(each.toString()));
+      for (Map.Entry<String, String> each : Tuning.all(mirror, role).entrySet()) {
+        // What the file gives to the sink's consumer is allowed for the source's too.
+        if (mirror.rolesAt(mirror.sideOf(role)).stream()
+            .anyMatch(other -> mirror.settings(other).entrySet().contains(each))) {
+          settings.put(each.getKey(), each.getValue());
+        } else if (!each.getKey().equals(ConnectMirror.ACK_QUORUM)) {
+          omitted.add(each.toString());
+        }
+      }
       Set<String> login = OffsetsLogin.of(mirror, role).keySet();
       if (!login.isEmpty()) {
         spec.commandLine()

@@ -91,7 +91,6 @@ class SettingsCommandTest {
             "picsou.link.id",
             "topic.creation.default.retention.ms",
             "producer.override.compression.type",
-            "consumer.override.fetch.max.wait.ms",
             "consumer.override.max.poll.records",
             "consumer.override.max.partition.fetch.bytes",
             "etcd.snapshot.interval.ms",
