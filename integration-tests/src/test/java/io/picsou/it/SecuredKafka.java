@@ -87,6 +87,9 @@ final class SecuredKafka implements AutoCloseable {
     all.put("authorizer.class.name", "org.apache.kafka.metadata.authorizer.StandardAuthorizer");
     all.put("super.users", "User:ANONYMOUS");
     all.put("offsets.topic.num.partitions", "1");
+    all.put("transaction.state.log.replication.factor", "1");
+    all.put("transaction.state.log.min.isr", "1");
+    all.put("transaction.state.log.num.partitions", "1");
     all.put("group.initial.rebalance.delay.ms", "0");
     return all;
   }

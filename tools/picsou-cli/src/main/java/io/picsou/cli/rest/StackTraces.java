@@ -62,7 +62,7 @@ final class StackTraces {
     if (trace.contains("com.github.luben.zstd")
         && trace.matches("(?s).*(UnsatisfiedLink|NoClassDefFound|ExceptionInInitializer)Error.*")) {
       return "; its topic needs zstd-jni, which the worker cannot load. Restart the worker with"
-          + " -DZstdTempFolder set to a writable directory that is not mounted noexec";
+          + " java.io.tmpdir set to a writable directory that is not mounted noexec";
     }
     return message.contains(WRONG_CONVERTER) ? "; set value.converter to ByteArrayConverter" : "";
   }
