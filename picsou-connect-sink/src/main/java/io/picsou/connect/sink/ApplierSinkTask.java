@@ -4,8 +4,10 @@ import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.sink.internal.apply.FailureThrottle;
-import io.picsou.connect.sink.internal.apply.ResumeOffsetSearch;
+import io.picsou.connect.sink.internal.topic.Gap;
+import io.picsou.connect.sink.internal.topic.GapTimer;
 import io.picsou.connect.sink.internal.topic.KnownPosition;
+import io.picsou.connect.sink.internal.topic.PartitionCursor;
 import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
@@ -14,14 +16,13 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.UnansweredException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.LongSupplier;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -36,39 +37,13 @@ import org.slf4j.LoggerFactory;
  * backwards. Offsets are committed only for entries that are durable in the target.
  *
  * <p>While the target is unreachable, the task holds one batch and pauses the partition. No call
- * blocks the worker for long. An outage does not change the {@link State}.
+ * blocks the worker for long.
+ *
+ * <p>If the partition lacks the next entry, the task reports a stall until the target has that
+ * entry from another replica. Otherwise it resumes at the next snapshot.
  */
 abstract class ApplierSinkTask extends ReplicaSinkTask {
-  /**
-   * How the queued entries relate to those in the target. Only {@link #APPLYING} passes entries to
-   * the target and commits offsets. Revoking the partition leads from any state to the first one.
-   */
-  private enum State {
-    /**
-     * No record has arrived since the partition was assigned or since the last seek, so the queue
-     * is empty. The first record leads to {@link #ALIGNING}.
-     */
-    AWAITING_RECORD,
-
-    /**
-     * The target has yet to be compared with the queue. If there is no gap between them, {@link
-     * #APPLYING} follows. Otherwise the task seeks backwards and is {@link #AWAITING_RECORD}, or
-     * finds that the topic no longer has the missing entries and needs a snapshot.
-     */
-    ALIGNING,
-
-    /**
-     * The task discards entries until a snapshot starts, which leads to {@link #ALIGNING}. It fails
-     * if it reaches the end of the topic first.
-     */
-    SKIPPING_TO_SNAPSHOT,
-
-    /**
-     * The target is open, and can apply the first queued entry. Closing the target, for example
-     * because it was restored from a backup, leads to {@link #ALIGNING}.
-     */
-    APPLYING
-  }
+  private record Unread(Frame entries, SinkRecord record) {}
 
   /** An open target, and the ID of the state machine for which it was opened. */
   private record Target(EntryApplier applier, String rsm) {}
@@ -82,20 +57,25 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   /** How long one {@link #put} waits for a target that does not respond. */
   static final Duration TARGET_TIMEOUT = Duration.ofSeconds(1);
 
+  /** A target that needs records is reported if none arrives for this long after a seek. */
+  static final Duration NO_RECORDS_TIMEOUT = Duration.ofSeconds(30);
+
   private static final Logger LOG = LoggerFactory.getLogger(ApplierSinkTask.class);
   private static final int FRAME_BYTES = 1 << 20;
 
   private final ConnectorSettings settings;
   private final FailureThrottle throttle = new FailureThrottle();
+  private final GapTimer gapTimer = new GapTimer();
+
+  /** The records that have arrived since the target last answered. */
+  private final List<Unread> unread = new ArrayList<>();
+
   private AbstractConfig config;
-  private ResumeOffsetSearch search;
 
-  /** The consumer's position as reported before any record arrived, or 0 if it is unknown. */
-  private long idlePosition;
+  /** This is null until the open target has shown which entry it needs. */
+  private PartitionCursor cursor;
 
-  private volatile State state = State.AWAITING_RECORD;
-
-  /** The target is opened on demand, in any state. */
+  /** The target is opened on demand. */
   private volatile Optional<Target> opened = Optional.empty();
 
   ApplierSinkTask(ConnectorSettings settings) {
@@ -129,13 +109,27 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     return false;
   }
 
+  /** Returns whether other replicas may apply the same log to the target. */
+  boolean sharesTarget() {
+    return false;
+  }
+
+  /** Makes the target's {@code applied} include what other replicas have applied. */
+  void refreshTarget() throws InterruptedException {}
+
+  /** Returns whether the task may still find its next entry at an earlier offset. */
+  final boolean isLookingBack() {
+    return cursor != null && cursor.next() <= consumer.highest() && cursor.gap().isEmpty();
+  }
+
   /** Called after each batch that the task has processed without a failure. */
   void afterBatch() throws InterruptedException {}
 
   /** Makes the target record all entries that it has accepted, including those without changes. */
   final void flushTarget() throws InterruptedException {
-    if (state == State.APPLYING) {
-      opened.orElseThrow().applier().flush();
+    Optional<Target> current = opened;
+    if (cursor != null && current.isPresent()) {
+      current.get().applier().flush();
     }
   }
 
@@ -149,27 +143,25 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
 
   @Override
   final void reset() {
+    unread.clear();
+    forgetTarget();
+  }
+
+  private void forgetTarget() {
     log = new TopicLog(FRAME_BYTES, comparesRepeats());
-    search = new ResumeOffsetSearch(comparesRepeats() ? 1 : 0);
-    idlePosition = 0;
-    state = State.AWAITING_RECORD;
+    cursor = null;
+    gapTimer.reset();
   }
 
   @Override
   final void process(Collection<SinkRecord> records) throws InterruptedException {
     context.timeout(POLL_TIMEOUT.toMillis());
     try {
-      enqueue(records);
-      taskMetrics.recordsRead(records, log.next() - 1, log.last());
-      advance(search.isAtEnd(isPaused() || !records.isEmpty(), nanoTime.getAsLong()));
+      decode(records);
+      advance();
       afterBatch();
-      opened.ifPresentOrElse(
-          target -> taskMetrics.succeeded(target.applier().applied()), taskMetrics::idle);
+      publishProgress();
       throttle.reset();
-      taskMetrics.setStallReason(
-          state == State.SKIPPING_TO_SNAPSHOT
-              ? search.describeGap(log.partition().topic())
-              : dropped.problem());
       setPaused(false);
     } catch (SetBackException e) {
       LOG.warn("{}. The task does that automatically", e.getMessage());
@@ -178,21 +170,30 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     } catch (UnansweredException e) {
       LOG.debug("{}", e.getMessage());
       context.timeout(WAITING_POLL_TIMEOUT.toMillis());
-      taskMetrics.failed(e.getMessage());
-      setPaused(hasPendingEntries());
+      onTargetFailure(e);
     } catch (RsmException e) {
       if (!e.retriable()) {
         throw TaskErrors.of(e, e.retriable());
       }
-      taskMetrics.failed(e.getMessage());
-      setPaused(hasPendingEntries());
+      onTargetFailure(e);
       if (throttle.shouldReport(nanoTime.getAsLong())) {
         throw TaskErrors.of(e, e.retriable());
       }
     }
   }
 
-  private void enqueue(Collection<SinkRecord> records) {
+  /**
+   * A task without waiting entries reads one more batch, because it could not report its lag
+   * otherwise.
+   */
+  private void onTargetFailure(RsmException failure) {
+    taskMetrics.failed(failure.getMessage());
+    gapTimer.reset();
+    setPaused(!unread.isEmpty() || log.peek() != null);
+  }
+
+  private void decode(Collection<SinkRecord> records) {
+    long last = consumer.highest();
     for (SinkRecord record : records) {
       Frame frame = decoder.toFrame(record);
       if (decoder.rsm().isEmpty()) {
@@ -200,37 +201,85 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
             "%s has no header that names its log. Name the log in the setting %s."
                 .formatted(RecordDecoder.describe(record), RsmSettings.ID));
       }
-      log.append(frame, record);
-      search.observe(frame, record);
-      if (state == State.AWAITING_RECORD) {
-        state = State.ALIGNING;
-      }
+      unread.add(new Unread(frame, record));
+      last = Math.max(last, frame.last());
     }
-    log.endFrame();
+    if (!records.isEmpty()) {
+      taskMetrics.recordsRead(records, unread.get(0).entries().first() - 1, last);
+    }
   }
 
-  /**
-   * Does the work of the current state, and of those that it leads to.
-   *
-   * @param atEnd whether the consumer has reached the end of the topic
-   */
-  private void advance(boolean atEnd) throws InterruptedException {
-    if (state == State.AWAITING_RECORD && idlePosition == 0 && opened.isEmpty()) {
+  private void advance() throws InterruptedException {
+    if (unread.isEmpty()
+        && consumer.highest() == 0
+        && consumer.idlePosition() == 0
+        && opened.isEmpty()) {
       return;
     }
     EntryApplier target = openTarget();
     target.keepUp();
-    if (state == State.AWAITING_RECORD) {
-      rewindIdle(target.applied());
+    if (cursor == null) {
+      cursor = new PartitionCursor(consumer, target.applied() + 1, overlap());
+      cursor.rewind();
+    } else if (cursor.isSearching()) {
+      target.flush(); // Other replicas may wait for entries that this one has deferred.
+      refreshTarget();
     }
-    if (state == State.SKIPPING_TO_SNAPSHOT) {
-      state = skipToSnapshot(atEnd);
+    cursor.advanceTo(target.applied() + 1);
+    for (Unread each : unread) {
+      if (cursor.readAcrossGaps(each.entries(), each.record())) {
+        log.append(each.entries(), each.record());
+      }
     }
-    if (state == State.ALIGNING) {
-      state = align(target.applied());
+    unread.clear();
+    log.endFrame();
+    apply(target);
+    cursor.endBatch();
+    cursor.gap().ifPresent(this::awaitEntry);
+    if (cursor.isSearching() && !cursor.hasSeenEnd()) {
+      context.timeout(SEARCH_POLL_TIMEOUT.toMillis());
     }
-    if (state == State.APPLYING) {
-      apply(target);
+    checkIdlePartition(target.applied());
+  }
+
+  private int overlap() {
+    return comparesRepeats() ? 1 : 0;
+  }
+
+  /**
+   * A snapshot leaves the target incomplete for a while, so other replicas get time to supply the
+   * entry first.
+   */
+  private void awaitEntry(Gap gap) {
+    Duration waited = gapTimer.waited(gap, nanoTime.getAsLong());
+    boolean hasPeers = sharesTarget() && !consumer.isOrdered();
+    if (cursor.needsSnapshot()) {
+      if (!hasPeers || gap.first() == 1 || waited.compareTo(peerTimeout(gap)) >= 0) {
+        LOG.warn("Resuming with the snapshot that starts at entry {}", cursor.snapshots().get(0));
+        cursor.skipToSnapshot();
+      }
+    } else if (cursor.hasSeenEnd() && givesUp(hasPeers, waited)) {
+      closeDestination();
+      throw new ConnectException(gap.describe());
+    }
+  }
+
+  /** Retention affects all partitions, and it deletes the snapshot next. */
+  private static Duration peerTimeout(Gap gap) {
+    return gap.kind() == Gap.Kind.HOLE ? PEER_TIMEOUT : SOURCE_TIMEOUT;
+  }
+
+  private void publishProgress() {
+    if (cursor == null || !cursor.isSearching()) {
+      opened.ifPresentOrElse(
+          target -> taskMetrics.succeeded(target.applier().applied()), taskMetrics::idle);
+      taskMetrics.setStallReason(dropped.problem());
+    } else if (cursor.gap().isPresent()) {
+      taskMetrics.lacks(cursor.next(), cursor.gap().get().describe());
+    } else {
+      taskMetrics.failed(
+          "The task is still searching %s for entry %d. Check the brokers."
+              .formatted(consumer.partition(), cursor.next()));
     }
   }
 
@@ -242,80 +291,40 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
       return current.get().applier();
     }
     closeDestination();
+    forgetTarget();
     EntryApplier applier = open(config, rsm);
     opened = Optional.of(new Target(applier, rsm));
     return applier;
   }
 
   /**
-   * Seeks backwards while no record has arrived. Otherwise an emptied or restored target would go
-   * unnoticed on an idle topic.
+   * Seeks backwards while no record has arrived, and reports a target that needs records if none
+   * comes.
    *
    * <p>The seek is skipped if the target has at least as many entries as the topic has offsets.
    * That is only an estimate when records hold several entries or sequence numbers are timestamps.
    * The next new record then reveals any gap. If the worker may drop records, the seek is never
    * skipped, because its first poll may have dropped some unnoticed.
    */
-  private void rewindIdle(long applied) {
-    long now = nanoTime.getAsLong();
-    if (idlePosition > (dropped.isActive() ? 0 : applied)) {
-      search.rewindIdle(idlePosition, applied, now).ifPresent(this::seek);
+  private void checkIdlePartition(long applied) {
+    if (consumer.idlePosition() > (dropped.isActive() ? 0 : applied)) {
+      consumer.rewindIdle(applied - overlap());
     }
-    idlePosition = 0;
-    if (search.hasTimedOut(applied, now)) {
+    if ((applied == 0 || cursor.next() <= consumer.highest())
+        && consumer.isSilentFor(NO_RECORDS_TIMEOUT)) {
       throw new RsmException(
-          "The target needs entry %d next, but no record comes when %s is read again from there."
-                  .formatted(applied + 1, log.partition())
-              + " If they are gone from the topic, restore a newer state of the target; or reset the"
-              + " offsets of the source connector that writes the topic, so that all entries come"
-              + " again. For a pair, run picsou connect start --replace instead.",
+          "The target needs entry %d next, but no record comes when %s is read again. Check the brokers. %s"
+              .formatted(applied + 1, consumer.partition(), Gap.REMEDY),
           true,
           null);
     }
   }
 
-  private State skipToSnapshot(boolean atEnd) {
-    if (log.skipToSnapshot()) {
-      return State.ALIGNING;
-    }
-    if (atEnd) {
-      closeDestination();
-      throw new ConnectException(search.describeGap(log.partition().topic()));
-    }
-    return State.SKIPPING_TO_SNAPSHOT;
-  }
-
-  private State align(long applied) {
-    if (log.canResumeAfter(applied)) {
-      search.reset();
-      return State.APPLYING;
-    }
-    OptionalLong offset = search.nextOffset(applied + 1, nanoTime.getAsLong());
-    if (offset.isEmpty()) {
-      if (log.skipToSnapshot()) {
-        search.reset();
-        return State.APPLYING;
-      }
-      LOG.warn(
-          "Looking for a snapshot. Without one, the task fails: {}",
-          search.describeGap(log.partition().topic()));
-      return State.SKIPPING_TO_SNAPSHOT;
-    }
-    TopicPartition partition = log.partition();
-    LOG.info(
-        "The target needs entry {} next, and {} is at entry {}: reading it again from offset {}",
-        applied + 1,
-        partition,
-        log.next(),
-        offset.getAsLong());
-    log = new TopicLog(FRAME_BYTES, comparesRepeats());
-    log.assign(Set.of(partition));
-    seek(offset.getAsLong());
-    return State.AWAITING_RECORD;
-  }
-
   /** Applies the queued frames. A frame that fails stays in the queue, and is retried. */
   private void apply(EntryApplier target) throws InterruptedException {
+    if (log.peek() == null) {
+      return;
+    }
     for (Frame frame = log.peek(); frame != null; frame = log.peek()) {
       target.apply(frame);
       log.remove();
@@ -323,37 +332,18 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     target.keepUp();
   }
 
-  /**
-   * Returns true if entries are waiting for the target, so that the partition should be paused. A
-   * task without any reads one more batch, because it could not report its lag otherwise.
-   */
-  private boolean hasPendingEntries() {
-    return switch (state) {
-      case AWAITING_RECORD -> false;
-      case ALIGNING, SKIPPING_TO_SNAPSHOT -> true;
-      case APPLYING -> log.peek() != null;
-    };
+  @Override
+  final OptionalLong durable() {
+    Optional<Target> current = opened;
+    if (cursor == null || current.isEmpty() || (cursor.isSearching() && isLookingBack())) {
+      return OptionalLong.empty();
+    }
+    long applied = current.get().applier().applied();
+    return OptionalLong.of(comparesRepeats() ? Math.min(applied, log.next() - 1) : applied);
   }
 
   @Override
-  public final Map<TopicPartition, OffsetAndMetadata> preCommit(
-      Map<TopicPartition, OffsetAndMetadata> currentOffsets) {
-    dropped.onPreCommit(currentOffsets);
-    currentOffsets.values().forEach(each -> end.onPosition(each.offset()));
-    if (state == State.AWAITING_RECORD) {
-      currentOffsets.values().forEach(each -> idlePosition = each.offset());
-      KnownPosition.of(currentOffsets).ifPresent(this::adopt);
-    }
-    return opened
-        .filter(target -> state == State.APPLYING)
-        .map(target -> target.applier().applied())
-        .map(applied -> comparesRepeats() ? Math.min(applied, log.next() - 1) : applied)
-        .map(each -> log.offsetsToCommit(each))
-        .orElse(Map.of());
-  }
-
-  private void adopt(KnownPosition known) {
-    search.useSequenceOffsets();
+  final void onKnownPosition(KnownPosition known) {
     if (decoder.rsm().isEmpty()) {
       decoder = new RecordDecoder(known.rsm());
     }
@@ -363,9 +353,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   final void closeDestination() {
     Optional<Target> closing = opened;
     opened = Optional.empty();
-    if (state == State.APPLYING) {
-      state = State.ALIGNING;
-    }
+
     closing.ifPresent(target -> target.applier().close());
   }
 }

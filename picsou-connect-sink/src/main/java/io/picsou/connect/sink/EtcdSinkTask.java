@@ -1,7 +1,6 @@
 package io.picsou.connect.sink;
 
 import io.picsou.connect.config.RecordSettings;
-import io.picsou.connect.sink.internal.metrics.ConsumerLag;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
@@ -36,7 +35,8 @@ public final class EtcdSinkTask extends ApplierSinkTask {
   private String drainRequest = "";
 
   private boolean isDrained;
-  private Map<String, String> clientSettings;
+  private LinkId link = LinkId.UNKNOWN;
+  private EtcdApplier target;
 
   /** Null until the name of the log is known. It outlives the applier, which may be reopened. */
   private volatile CopyAge age;
@@ -74,7 +74,6 @@ public final class EtcdSinkTask extends ApplierSinkTask {
       age = new CopyAge(etcd, new SinkKeys(etcd.appliedPrefix(), rsm).checkpoint());
       if (config.getBoolean(DrainResponder.SETTING) && LinkId.ofTag(tag(config)).isKnown()) {
         drain = new DrainResponder(etcd, rsm, tag(config), rank);
-        clientSettings = config.originalsStrings();
       }
     }
   }
@@ -94,24 +93,37 @@ public final class EtcdSinkTask extends ApplierSinkTask {
     if (!request.equals(drainRequest)) {
       drainRequest = request;
       isDrained = false;
-      end.begin();
+      consumer.forgetEnd();
       drain.alert();
     }
     if (drain.isAlert()) {
       context.timeout(PeriodicRequest.FAST_PERIOD.toMillis());
     }
-    if (request.isEmpty() || isDrained || log.partition() == null) {
+    if (request.isEmpty() || isDrained || isLookingBack()) {
       return;
     }
     flushTarget();
-    ConsumerLag consumer = new ConsumerLag(clientSettings, log.partition());
-    DrainReport.State found = end.state(consumer.lag(), consumer.lead());
+    DrainReport.State found = consumer.findEnd();
     isDrained = found == DrainReport.State.END;
-    if (found == DrainReport.State.READING) {
-      end.nextSeek().ifPresent(offset -> context.offset(log.partition(), offset));
-    } else {
-      drain.report(request, new DrainReport(found, isDrained ? Math.max(0, log.last()) : 0));
+    if (found != DrainReport.State.READING) {
+      // Entries after a hole count too, so that a promotion does not leave them unnoticed.
+      drain.report(request, new DrainReport(found, isDrained ? consumer.highest() : 0));
     }
+  }
+
+  @Override
+  boolean sharesTarget() {
+    return true;
+  }
+
+  @Override
+  void refreshTarget() throws InterruptedException {
+    target.refresh();
+  }
+
+  @Override
+  boolean belongsToPair() {
+    return link.isKnown();
   }
 
   /** Each replica prefers another member, so that a silent one does not block all of them. */
@@ -127,8 +139,9 @@ public final class EtcdSinkTask extends ApplierSinkTask {
   @Override
   EntryApplier open(AbstractConfig config, String rsm) {
     prepare(config, rsm);
-    LinkId link = LinkId.ofTag(tag(config));
+    link = LinkId.ofTag(tag(config));
     EtcdApplier applier = EtcdApplier.prepare(etcd, rsm, link, TARGET_TIMEOUT);
+    target = applier;
     health =
         () ->
             new StandbyHealth(

@@ -2,22 +2,26 @@ package io.picsou.connect.sink;
 
 import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.sink.internal.link.HistoryReplay;
-import io.picsou.connect.sink.internal.link.IdlePartitionRewinder;
 import io.picsou.connect.sink.internal.link.Sender;
-import io.picsou.connect.sink.internal.link.SnapshotStartSearch;
 import io.picsou.connect.sink.internal.link.StallMonitor;
+import io.picsou.connect.sink.internal.topic.Gap;
+import io.picsou.connect.sink.internal.topic.GapTimer;
+import io.picsou.connect.sink.internal.topic.KnownPosition;
+import io.picsou.connect.sink.internal.topic.PartitionCursor;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.internal.AckQuorum;
+import io.picsou.core.strategy.Strategy;
+import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.internal.metrics.MetricRegistration;
 import io.picsou.transport.internal.metrics.WorkerMetrics;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
-import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -32,6 +36,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The sender is opened when the first record arrives, because it needs that record's sequence
  * number, unless the position already tells it.
+ *
+ * <p>At a gap in the partition, the sender is opened again after the gap, as that of a restarted
+ * task would be. That skips nothing, because receivers deliver in order: they get the entries from
+ * other senders, or request them as history.
  */
 public final class PicsouSinkTask extends ReplicaSinkTask {
   /** How long one {@link #put} waits for space in the send window. */
@@ -52,7 +60,20 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
   private Duration stallTimeout;
   private HistoryReplay replay;
   private StallMonitor stall;
-  private IdlePartitionRewinder rewinder;
+  private final GapTimer gapTimer = new GapTimer();
+
+  /** Finds the new entries. This is null until the sender is opened. */
+  private PartitionCursor head;
+
+  /** The last entry before the position, or 0 if only a record can tell. */
+  private long knownSequence;
+
+  /** The gap after which the sender was opened, until the receivers have passed it too. */
+  private Gap passed;
+
+  /** The last snapshot start that was read. */
+  private long lastSnapshot;
+
   private volatile MetricRegistration linkMetrics = MetricRegistration.NONE;
   private volatile Sender sender;
   private volatile boolean stopped;
@@ -89,7 +110,11 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
   void reset() {
     log = new TopicLog(link.options().batching().batchBytes());
     stall = new StallMonitor(link.link().id(), stallTimeout);
-    rewinder = new IdlePartitionRewinder();
+    head = null;
+    knownSequence = 0;
+    passed = null;
+    lastSnapshot = 0;
+    gapTimer.reset();
     replay = null;
   }
 
@@ -105,11 +130,13 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
       if (current != null) {
         drain(current);
         supervise(current);
-      } else if (rewinder.knownSequence() > 0) {
-        connectWithoutRecord(rewinder.knownSequence());
+      } else if (head == null && knownSequence > 0) {
+        log.startAfter(knownSequence, knownSequence - 1);
+        consumer.onEntry(knownSequence, knownSequence - 1);
+        begin(knownSequence);
       } else {
         taskMetrics.idle();
-        rewinder.rewind(context);
+        consumer.rewindIdle(0);
       }
     } catch (IllegalStateException e) {
       if (!stopped) {
@@ -118,41 +145,46 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
     }
   }
 
-  private void enqueue(Collection<SinkRecord> records) {
+  private void enqueue(Collection<SinkRecord> records) throws InterruptedException {
     for (SinkRecord record : records) {
       Frame frame = decoder.toFrame(record);
-      if (log.isUninitialized()) {
-        connect(TopicLog.precedingSequence(frame, record));
+      if (head == null) {
+        begin(TopicLog.precedingSequence(frame, record));
       }
-      log.append(frame, record);
-      replay.observe(frame, record);
+      if (frame.first() <= log.last()) {
+        replay.onRepeat(frame);
+      }
+      if (head.readAcrossGaps(frame, record)) {
+        log.append(frame, record);
+      }
+      if (frame.isStart()) {
+        lastSnapshot = Math.max(lastSnapshot, frame.first());
+      }
     }
     log.endFrame();
-    taskMetrics.recordsRead(records, log.next() - 1, log.last());
+    taskMetrics.recordsRead(records, log.next() - 1, consumer.highest());
+    if (head != null) {
+      head.endBatch();
+    }
   }
 
-  private void connectWithoutRecord(long after) {
-    log.startAfter(after, after - 1);
+  private void begin(long after) {
+    head = new PartitionCursor(consumer, after + 1, 0);
     connect(after);
-    replay.observe(after, after - 1);
   }
 
   private void connect(long after) {
     LOG.info("link {}: sending entries after sequence {}", link.link().id(), after);
+    log.startAfter(after);
+
     Sender opened = opener.open(link, quorum, after);
     boolean byzantineSenders = link.link().sending().thresholds().r() > 0;
-    SnapshotStartSearch snapshots = new SnapshotStartSearch(byzantineSenders);
-    replay = new HistoryReplay(opened, log, snapshots, this::replayFrom, nanoTime.getAsLong());
+    replay = new HistoryReplay(opened, log, consumer, head, byzantineSenders, nanoTime.getAsLong());
     linkMetrics = WorkerMetrics.register(SinkTaskContext.class, context, opened.metrics());
     sender = opened;
     if (stopped) {
       closeDestination();
     }
-  }
-
-  private void replayFrom(long offset) {
-    seek(offset);
-    setPaused(false);
   }
 
   private void replay(Collection<SinkRecord> records) throws InterruptedException {
@@ -192,11 +224,67 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
       throw endpointFailure(cause);
     }
     long now = nanoTime.getAsLong();
-    taskMetrics.acknowledged(current.quacked(), log.last());
+    if (passed != null && current.quacked() >= passed.end()) {
+      passed = null;
+    }
+    taskMetrics.acknowledged(
+        passed == null ? current.quacked() : passed.first() - 1, consumer.highest());
     stall.check(current, log.last(), now);
-    String reason = stall.reason(current, now);
+    Optional<Gap> blocking = replay.gap().filter(each -> replay.awaitsFirstQuack()).or(head::gap);
+    String reason = blocking.map(Gap::describe).orElse(stall.reason(current, now));
     taskMetrics.setStallReason(reason == null ? dropped.problem() : reason);
+    if (!replay.isActive()) {
+      blocking.ifPresent(gap -> failIfNothingHeals(gap, current, now));
+      if (crossesGaps() && head.suspectedGap().isPresent() && current.quacked() >= log.last()) {
+        reopenAfter(head.suspectedGap().get());
+        return;
+      }
+    }
     replay.startIfRequested(now);
+    if (replay.isActive()) {
+      setPaused(false);
+    }
+  }
+
+  /** The other strategies have no way to report a missing entry to the receivers. */
+  private boolean crossesGaps() {
+    return link.options().strategy() == Strategy.PICSOU;
+  }
+
+  /** The entries in memory must be QUACKed first, because the topic may have lost them too. */
+  private void reopenAfter(Gap gap) {
+    LOG.warn(
+        "{} continues with entry {} instead of {}. The receivers need the entries in between from another replica",
+        gap.partition(),
+        gap.end(),
+        gap.first());
+    passed = gap;
+    closeDestination();
+    head.advanceTo(gap.end());
+    head.endBatch();
+    connect(gap.end() - 1);
+  }
+
+  private void failIfNothingHeals(Gap gap, Sender current, long nowNanos) {
+    if (current.connectivityProblem() != null && crossesGaps()) {
+      gapTimer.reset();
+    }
+    Duration waited = gapTimer.waited(gap, nowNanos);
+    boolean isLost =
+        crossesGaps()
+            ? passed != null
+                && gap.first() >= passed.first()
+                && lastSnapshot < gap.first()
+                && replay.isLost()
+            : head.hasSeenEnd();
+    if (isLost && givesUp(link.link().sending().size() > 1, waited)) {
+      throw new ConnectException(gap.describe());
+    }
+  }
+
+  @Override
+  boolean belongsToPair() {
+    return LinkId.ofTag(link.link().id()).isKnown();
   }
 
   private ConnectException endpointFailure(Throwable cause) {
@@ -204,19 +292,21 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
   }
 
   @Override
-  public Map<TopicPartition, OffsetAndMetadata> preCommit(
-      Map<TopicPartition, OffsetAndMetadata> currentOffsets) {
-    dropped.onPreCommit(currentOffsets);
+  void onKnownPosition(KnownPosition known) {
+    knownSequence = known.sequence();
+  }
+
+  @Override
+  OptionalLong durable() {
     Sender current = sender;
     if (current == null) {
-      rewinder.setPositions(currentOffsets);
-      context.timeout(1);
-      return Map.of();
+      context.timeout(1); // The position lets the next call look for a record.
     }
-    // During a replay, the worker would reject the offset, because it is ahead of the consumer.
-    return replay.isActive()
-        ? Map.of()
-        : rewinder.withoutCommitted(log.offsetsToCommit(current.quacked()));
+    // After a seek backwards, the worker would reject the offset, because it is ahead of the
+    // consumer.
+    return current == null || replay.isActive() || head.isSearching()
+        ? OptionalLong.empty()
+        : OptionalLong.of(current.quacked());
   }
 
   @Override

@@ -2,30 +2,54 @@ package io.picsou.connect.sink;
 
 import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.config.TaskErrors;
+import io.picsou.connect.sink.internal.metrics.ConsumerLag;
 import io.picsou.connect.sink.internal.metrics.SinkTaskMetrics;
 import io.picsou.connect.sink.internal.topic.DroppedRecordDetector;
-import io.picsou.connect.sink.internal.topic.PartitionEnd;
+import io.picsou.connect.sink.internal.topic.KnownPosition;
+import io.picsou.connect.sink.internal.topic.PartitionConsumer;
 import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.sink.internal.topic.RecordFilter;
 import io.picsou.connect.sink.internal.topic.TopicLog;
-import io.picsou.connect.sink.internal.topic.UncertainGapException;
+import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTask;
 
 /** Reads one replica's copy of a log from its partition. Subclasses pass the entries on. */
 abstract class ReplicaSinkTask extends SinkTask {
+  /**
+   * How long a missing entry may take to arrive in the task's own partition, such as from a
+   * restarted source.
+   */
+  static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(5);
+
+  /**
+   * How long other replicas may take to supply a missing entry. Receivers wait equally long before
+   * they skip one.
+   */
+  static final Duration PEER_TIMEOUT = Duration.ofSeconds(30);
+
+  /** The poll timeout while a cursor searches, which takes a step with each batch. */
+  static final Duration SEARCH_POLL_TIMEOUT = Duration.ofMillis(100);
+
   final LongSupplier nanoTime;
   final SinkTaskMetrics taskMetrics;
   RecordDecoder decoder;
   DroppedRecordDetector dropped;
   TopicLog log;
-  PartitionEnd end = new PartitionEnd();
+
+  /** This is null while no partition is assigned. */
+  PartitionConsumer consumer;
+
+  private Map<String, String> settings;
 
   private RecordFilter filter;
   private boolean paused;
@@ -41,6 +65,15 @@ abstract class ReplicaSinkTask extends SinkTask {
   /** Handles the records of a batch that belong to the log. There may be none. */
   abstract void process(Collection<SinkRecord> records) throws InterruptedException;
 
+  /**
+   * Returns the last entry that is durable at the destination, or nothing if no offset may be
+   * committed now.
+   */
+  abstract OptionalLong durable();
+
+  /** Takes what {@code picsou run} knows about the position. */
+  abstract void onKnownPosition(KnownPosition known);
+
   /** Closes the link or the target if it is open. Any thread may call this method. */
   abstract void closeDestination();
 
@@ -55,6 +88,8 @@ abstract class ReplicaSinkTask extends SinkTask {
    * @param rsm the state machine ID that the records must have, or empty if any is accepted
    */
   final void startReading(Map<String, String> props, String rsm) {
+    settings = props;
+    consumer = null;
     decoder = new RecordDecoder(rsm);
     dropped = new DroppedRecordDetector(context, props, nanoTime);
     context = dropped.context();
@@ -74,40 +109,84 @@ abstract class ReplicaSinkTask extends SinkTask {
    */
   @Override
   public final void open(Collection<TopicPartition> partitions) {
-    log.assign(partitions);
+    partitions.forEach(this::assign);
     partitions.forEach(taskMetrics::open);
-    setPaused(false);
+    if (consumer != null) {
+      setPaused(false);
+    }
     context.requestCommit();
+  }
+
+  private void assign(TopicPartition partition) {
+    if (consumer == null) {
+      consumer =
+          new PartitionConsumer(
+              partition, context, filter, new ConsumerLag(settings, partition), nanoTime);
+    } else if (!consumer.partition().equals(partition)) {
+      throw new ConnectException(
+          "Partitions %s and %s are both assigned, but a log is one partition of one topic."
+                  .formatted(consumer.partition(), partition)
+              + " Name one topic with one partition in the setting topics.");
+    }
   }
 
   @Override
   public final void put(Collection<SinkRecord> batch) {
+    if (consumer == null) {
+      return;
+    }
     dropped.onPut(batch);
-    batch.forEach(record -> end.onRecord(record.originalKafkaOffset()));
     try {
-      process(filter.apply(batch));
-    } catch (UncertainGapException e) {
-      seek(log.nextOffset());
+      process(consumer.beginPut(batch));
     } catch (InterruptedException e) {
       throw TaskErrors.interrupted(e);
     }
+    consumer.endPut();
   }
 
-  /** Seeks to an offset, but not into the records of an earlier link. */
-  final void seek(long offset) {
-    end.onSeek();
-    context.offset(log.partition(), filter.onSeek(offset));
+  @Override
+  public final Map<TopicPartition, OffsetAndMetadata> preCommit(
+      Map<TopicPartition, OffsetAndMetadata> currentOffsets) {
+    if (consumer == null) {
+      return Map.of();
+    }
+    dropped.onPreCommit(currentOffsets);
+    for (OffsetAndMetadata position : currentOffsets.values()) {
+      consumer.onPreCommit(position);
+      KnownPosition.of(position).ifPresent(this::onKnownPosition);
+    }
+    OptionalLong durable = durable();
+    return durable.isPresent()
+        ? log.offsetsToCommit(consumer.partition(), durable.getAsLong())
+        : Map.of();
   }
 
-  final boolean isPaused() {
-    return paused;
+  /**
+   * Returns whether to fail at a gap that the partition cannot fill. A pair's task never does,
+   * because the next snapshot heals its log. Neither does one of several tasks, whose partition
+   * would move on and fail the others.
+   *
+   * @param hasPeers whether other replicas write to the same destination
+   * @param waited for how long the destination has needed the same entry
+   */
+  final boolean givesUp(boolean hasPeers, Duration waited) {
+    boolean sharesPartitions =
+        hasPeers && !settings.getOrDefault("tasks.max", "1").strip().equals("1");
+    return !belongsToPair()
+        && !sharesPartitions
+        && waited.compareTo(hasPeers ? PEER_TIMEOUT : SOURCE_TIMEOUT) >= 0;
+  }
+
+  /** Whether {@code picsou connect} manages the connector. */
+  boolean belongsToPair() {
+    return false;
   }
 
   final void setPaused(boolean pause) {
     if (pause && !paused) {
-      context.pause(log.partition());
+      context.pause(consumer.partition());
     } else if (!pause && paused) {
-      context.resume(log.partition());
+      context.resume(consumer.partition());
     }
     paused = pause;
   }
@@ -118,7 +197,7 @@ abstract class ReplicaSinkTask extends SinkTask {
     taskMetrics.close();
     closeDestination();
     dropped.reset();
-    end = new PartitionEnd();
+    consumer = null;
     reset();
   }
 

@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.connect.sink.internal.apply.FailureThrottle;
-import io.picsou.connect.sink.internal.apply.ResumeOffsetSearch;
-import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.UnansweredException;
+import java.time.Duration;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -77,9 +76,7 @@ class ApplierSinkTaskTest {
     run();
     worker.append(9, 10);
     worker.rounds(2);
-    now += TopicLog.END_OF_TOPIC_TIMEOUT.toNanos();
-
-    assertThatThrownBy(worker::round)
+    assertThatThrownBy(this::workForAMinute)
         .isInstanceOf(ConnectException.class)
         .hasMessageContaining("entry 9")
         .hasMessageContaining("entry 4");
@@ -90,16 +87,16 @@ class ApplierSinkTaskTest {
   void resumesAfterAGapIfASnapshotStartsThere() {
     target.applied = 3;
     run();
-    worker.appendStart(1_000);
+    worker.appendStart(1_000, 3);
     worker.append(1_001, 1_005);
-    worker.appendStart(2_000);
+    worker.appendStart(2_000, 1_005);
     worker.append(2_001, 2_005);
     worker.round();
 
     assertThat(target.applied).isEqualTo(2_005);
     assertThat(worker.commit()).isEqualTo(PicsouSinkTaskTest.offset(12));
     worker.append(2_007, 2_007);
-    assertThatThrownBy(worker::round).hasMessageContaining("entry 2006 belongs there");
+    assertThatThrownBy(this::workForAMinute).hasMessageContaining("entry 2006 belongs there");
   }
 
   @Test
@@ -127,12 +124,12 @@ class ApplierSinkTaskTest {
     worker.rounds(3);
     target.unresponsive = true;
     worker.rounds(2);
-    now += TopicLog.END_OF_TOPIC_TIMEOUT.toNanos();
+    now += ReplicaSinkTask.SOURCE_TIMEOUT.toNanos();
     worker.round();
     target.unresponsive = false;
     worker.rounds(2);
     worker.appendStart(101);
-    worker.round();
+    worker.rounds(2);
 
     assertThat(target.applied).isEqualTo(101);
   }
@@ -247,9 +244,7 @@ class ApplierSinkTaskTest {
     worker.round();
     worker.commit();
     worker.rounds(20);
-    now += TopicLog.END_OF_TOPIC_TIMEOUT.toNanos();
-
-    assertThatThrownBy(worker::round)
+    assertThatThrownBy(this::workForAMinute)
         .isInstanceOf(ConnectException.class)
         .isNotInstanceOf(RetriableException.class)
         .hasMessageContaining("entries 8 to 500 are no longer in topic log")
@@ -266,7 +261,7 @@ class ApplierSinkTaskTest {
       worker.commit();
       worker.position = 1000;
     }
-    now += ResumeOffsetSearch.NO_RECORDS_TIMEOUT.toNanos();
+    now += ApplierSinkTask.NO_RECORDS_TIMEOUT.toNanos();
 
     assertThatThrownBy(() -> worker.round())
         .isInstanceOf(RetriableException.class)
@@ -343,6 +338,13 @@ class ApplierSinkTaskTest {
     target.unresponsive = false;
     worker.rounds(10);
     assertThat(target.applied).isEqualTo(40);
+  }
+
+  private void workForAMinute() {
+    for (int second = 0; second < 60; second++) {
+      worker.round();
+      now += Duration.ofSeconds(1).toNanos();
+    }
   }
 
   private void run() {

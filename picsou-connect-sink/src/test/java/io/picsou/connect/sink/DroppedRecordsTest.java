@@ -32,6 +32,7 @@ class DroppedRecordsTest {
   private final FakeWorker worker = new FakeWorker();
   private final FakeSender sender = new FakeSender();
   private final Target target = new Target();
+  private boolean receiversLackEntry9;
   private long now;
   private SinkTask task;
 
@@ -86,13 +87,17 @@ class DroppedRecordsTest {
 
   /** Runs the worker, which commits only when the task has asked for that. */
   private void work() {
-    for (int i = 0; i < 25; i++) {
+    for (int i = 0; i < 40; i++) {
       try {
         worker.round();
       } catch (RetriableException e) {
         // The worker repeats the call, and the task keeps running.
       }
-      sender.quacked = sender.offered;
+      if (receiversLackEntry9) {
+        sender.requestHistory(9, 9);
+      } else {
+        sender.quacked = sender.offered;
+      }
       if (worker.commitRequested) {
         worker.commitRequested = false;
         worker.commit();
@@ -152,7 +157,9 @@ class DroppedRecordsTest {
     assertThat(stallReason()).contains("from offset 8 to 9", "transforms");
     assertThat(worker.committed).isEqualTo(8);
     worker.append(11, 11);
-    assertThatThrownBy(worker::round).hasMessageContainingAll("entry 9 belongs", "transforms");
+    sender.connected = true;
+    receiversLackEntry9 = true;
+    assertThatThrownBy(this::work).hasMessageContainingAll("entry 9 belongs", "transforms");
   }
 
   @ParameterizedTest

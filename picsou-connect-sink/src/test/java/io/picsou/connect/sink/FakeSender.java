@@ -29,6 +29,7 @@ final class FakeSender implements Sender {
   long requestsUpTo;
 
   private long given;
+  boolean connected;
   boolean closed;
   Throwable failure;
 
@@ -107,7 +108,7 @@ final class FakeSender implements Sender {
 
   @Override
   public String connectivityProblem() {
-    return "the sender reaches too few receivers";
+    return connected ? null : "the sender reaches too few receivers";
   }
 
   @Override

@@ -15,7 +15,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.metrics.JmxReporter;
+import org.apache.kafka.common.metrics.KafkaMetricsContext;
+import org.apache.kafka.common.metrics.Measurable;
+import org.apache.kafka.common.metrics.MetricConfig;
+import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.connect.data.Schema;
 import org.apache.kafka.connect.header.ConnectHeaders;
 import org.apache.kafka.connect.sink.ErrantRecordReporter;
@@ -41,6 +47,13 @@ public final class FakeWorker implements SinkTaskContext {
   /** The records that a converter or a transform drops. */
   Predicate<SinkRecord> drops = record -> false;
 
+  /**
+   * Whether the broker answers no fetch. The lag then keeps its value, as that of a real consumer
+   * does.
+   */
+  boolean silent;
+
+  private double lag;
   long position;
   long committed;
   public boolean paused;
@@ -55,7 +68,34 @@ public final class FakeWorker implements SinkTaskContext {
     task.initialize(this);
     task.start(settings);
     position = committed;
+    rewind = null;
+    paused = false;
     task.open(Set.of(PARTITION));
+  }
+
+  /** Publishes the consumer's metrics for a connector until the result is closed. */
+  AutoCloseable publishLag(String connector) {
+    Metrics metrics =
+        new Metrics(
+            new MetricConfig(),
+            List.of(new JmxReporter()),
+            Time.SYSTEM,
+            new KafkaMetricsContext("kafka.consumer"));
+    Map<String, String> tags =
+        Map.of(
+            "client-id",
+            "connector-consumer-" + connector + "-0",
+            "topic",
+            "log",
+            "partition",
+            "0");
+    String group = "consumer-fetch-manager-metrics";
+    metrics.addMetric(
+        metrics.metricName("records-lag", group, tags), (Measurable) (config, now) -> lag);
+    metrics.addMetric(
+        metrics.metricName("records-lead", group, tags),
+        (Measurable) (config, now) -> topic.size());
+    return metrics;
   }
 
   /** Appends entries at the end of the topic. */
@@ -95,6 +135,12 @@ public final class FakeWorker implements SinkTaskContext {
     topic.put(offset, record(offset, new Entry(sequence, null, new byte[8], start)));
   }
 
+  /** Appends the start of a snapshot by which the source replaces the entries after a given one. */
+  void appendStart(long sequence, long preceding) {
+    appendStart(sequence);
+    topic.lastEntry().getValue().headers().addString(EntryHeaders.GAP, Long.toString(preceding));
+  }
+
   /** Leaves an offset without a record, as the end of a transaction does. */
   void appendMarker(long sequence) {
     long offset = topic.lastKey() + 2;
@@ -108,12 +154,13 @@ public final class FakeWorker implements SinkTaskContext {
       rewind = null;
     }
     List<SinkRecord> records = new ArrayList<>();
-    if (!paused) {
-      if (!topic.isEmpty() && position < topic.firstKey()) {
+    if (!paused && !silent) {
+      if (!topic.isEmpty() && (position < topic.firstKey() || position > topic.lastKey() + 1)) {
         // Out of range: reset to the earliest.
         position = topic.firstKey();
       }
       topic.tailMap(position).values().stream().limit(batch).forEach(records::add);
+      lag = topic.tailMap(position).size() - records.size();
     }
     task.put(records.stream().filter(drops.negate()).toList());
     if (!records.isEmpty()) {

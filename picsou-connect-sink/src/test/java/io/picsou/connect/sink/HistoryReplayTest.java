@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.LONG;
 
 import io.picsou.connect.sink.internal.link.HistoryReplay;
-import io.picsou.connect.sink.internal.topic.TopicLog;
+import io.picsou.connect.sink.internal.topic.PartitionConsumer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -153,8 +153,8 @@ class HistoryReplayTest {
     worker.committed = 900;
     start();
     worker.round();
+    sender.quacked = 1000;
     sender.requestHistory(300, 310);
-
     worker.append(1001, 1010);
     worker.rounds(20);
     assertThat(sender.offered).isEqualTo(1010);
@@ -253,7 +253,7 @@ class HistoryReplayTest {
   @Test
   void replaysEntriesBeforeAGapAndReportsTheGap() {
     worker.append(1, 500);
-    worker.appendStart(1L << 50);
+    worker.appendStart(1L << 50, 500);
     start();
     worker.rounds(2);
     assertThat(sender.offered).isEqualTo(1L << 50);
@@ -333,8 +333,8 @@ class HistoryReplayTest {
     sender.requestHistory(lacked, lacked);
     now.addAndGet(HistoryReplay.MAX_BACKOFF.toNanos());
     worker.rounds(20);
-    now.addAndGet(TopicLog.END_OF_TOPIC_TIMEOUT.toNanos());
-    worker.rounds(2);
+    now.addAndGet(PartitionConsumer.UNMEASURED_PERIOD.toNanos());
+    worker.rounds(4);
     return sender.gone.get(lacked);
   }
 
@@ -441,7 +441,7 @@ class HistoryReplayTest {
   }
 
   @Test
-  void reportsAGapIfTheTopicBeforeItCannotBeReadInTime() {
+  void continuesASlowSearchInLaterReplays() {
     worker.append(1, 20_000);
     worker.append(20_002, 20_010);
     worker.appendStart(20_011);
@@ -451,7 +451,7 @@ class HistoryReplayTest {
     worker.batch = 100;
     sender.requestHistory(20_001, 20_001);
 
-    for (int round = 0; round < 200; round++) {
+    for (int round = 0; round < 400; round++) {
       now.addAndGet(HistoryReplay.TIMEOUT.toNanos() / 20);
       worker.round();
     }

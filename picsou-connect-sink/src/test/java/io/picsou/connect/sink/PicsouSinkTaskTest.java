@@ -115,7 +115,8 @@ class PicsouSinkTaskTest {
 
     worker.appendStray();
     worker.append(42, 42);
-    assertThatThrownBy(() -> worker.rounds(2)).hasMessageContaining("entry 41 belongs there");
+    worker.rounds(2);
+    assertThat(openedAt).as("the gap is noticed").endsWith(41L);
   }
 
   @Test
@@ -145,21 +146,23 @@ class PicsouSinkTaskTest {
   }
 
   @Test
-  void failsAtAGapNamingBothSequences() {
+  void continuesAfterAHoleOnceTheEntriesBeforeItAreQuacked() {
     worker.append(1, 3);
     worker.append(7, 8);
+    worker.rounds(10);
+    assertThat(sender.offered).isEqualTo(3);
 
-    assertThatThrownBy(worker::round)
-        .isInstanceOf(ConnectException.class)
-        .hasMessageContaining("log-0@3")
-        .hasMessageContaining("entry 7")
-        .hasMessageContaining("entry 4");
+    sender.quacked = 3;
+    worker.rounds(3);
+    assertThat(openedAt).containsExactly(0L, 6L);
+    assertThat(sender.offered).isEqualTo(8);
+    assertThat(worker.commit()).isEqualTo(offset(3));
   }
 
   @Test
   void offersASnapshotAfterAGap() {
     worker.append(1, 3);
-    worker.appendStart(7);
+    worker.appendStart(7, 3);
     worker.append(8, 9);
     worker.round();
 
@@ -314,9 +317,7 @@ class PicsouSinkTaskTest {
 
     assertThat(openedAt).containsExactly(92L);
     assertThat(sender.offered).isEqualTo(100);
-    // What it read again was committed before.
-    sender.quacked = 95;
-    assertThat(worker.commit()).isEmpty();
+
     worker.append(101, 101);
     worker.round();
     sender.quacked = 101;

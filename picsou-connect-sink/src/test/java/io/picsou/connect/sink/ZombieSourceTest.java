@@ -96,19 +96,22 @@ class ZombieSourceTest {
     assertThatThrownBy(this::work)
         .isExactlyInstanceOf(ConnectException.class)
         .hasMessageContaining("is entry 5002, but entry 5001 belongs there");
-    assertThat(worker.seeks).hasSizeLessThan(8).endsWith(0L);
+    assertThat(worker.seeks).hasSizeLessThan(8).contains(0L);
   }
 
   @Test
   void aRealGapDoesNotRereadALongTopic() {
-    worker.append(1, 10);
-    worker.topic.put(5_000_000L, FakeWorker.record(5_000_000, Entry.of(12, new byte[8])));
-    worker.committed = 5;
-    applied = 5;
+    for (long entry = 1; entry <= 5_001; entry++) {
+      long offset = 1_000 * entry;
+      worker.topic.put(offset, FakeWorker.record(offset, Entry.of(entry, new byte[8])));
+    }
+    worker.topic.remove(5_000_000L);
+    worker.committed = 4_990_000;
+    applied = 4_990;
     startApplier();
 
-    assertThatThrownBy(this::work).hasMessageContaining("entry 11 belongs there");
-    assertThat(worker.seeks).isEmpty();
+    assertThatThrownBy(this::work).hasMessageContaining("entry 5000 belongs there");
+    assertThat(worker.seeks).allMatch(offset -> offset >= 4_000_000);
   }
 
   @Test

@@ -48,10 +48,11 @@ public final class LogGaps {
   }
 
   /**
-   * Learns snapshot starts from entries that were reread. A restarted sender has no other way to
-   * know the old ones.
+   * Learns from entries that were reread. A restarted sender has no other way to know old snapshot
+   * starts. An entry that was unavailable may also have been written again.
    */
-  public void learnStarts(Frame run) {
+  public void onHistory(Frame run) {
+    unavailable.removeIf(each -> each >= run.first() && each <= run.last());
     for (Frame part : Frames.parts(run, Integer.MAX_VALUE)) {
       if (part.isStart()) {
         addStart(part.first());

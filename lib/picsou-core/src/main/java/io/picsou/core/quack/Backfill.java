@@ -168,7 +168,7 @@ public final class Backfill {
 
   /** Passes reread entries to the streams that wait for them. */
   public void history(Frame run) {
-    gaps.learnStarts(run);
+    gaps.onHistory(run);
     List.copyOf(waiting).forEach(stream -> stream.history(run));
   }
 

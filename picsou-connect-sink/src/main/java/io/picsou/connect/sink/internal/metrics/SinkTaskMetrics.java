@@ -106,6 +106,15 @@ public final class SinkTaskMetrics {
     }
   }
 
+  /**
+   * Publishes a stall at an entry that the partition lacks. Later entries are not durable, even if
+   * they were read.
+   */
+  public void lacks(long entry, String reason) {
+    durable = entry - 1;
+    setStallReason(reason);
+  }
+
   /** Publishes why the task makes no progress. Null clears the stall. */
   public void setStallReason(String reason) {
     if (stall != null) {

@@ -28,8 +28,8 @@ import org.slf4j.LoggerFactory;
  * record that has arrived proves a drop.
  *
  * <p>A dropped record may be a stray one from another producer. As long as other records arrive,
- * the drop is therefore only reported, and {@link TopicLog} fails if the next entry shows a gap.
- * The task fails here if no record at all arrives, although it has sought backwards.
+ * the drop is therefore only reported, and {@link PartitionCursor} notices if the next entry shows
+ * a gap. The task fails here if no record at all arrives, although it has sought backwards.
  *
  * <p>Only the worker's thread uses this class.
  */

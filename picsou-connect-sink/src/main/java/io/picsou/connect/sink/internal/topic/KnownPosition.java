@@ -1,10 +1,8 @@
 package io.picsou.connect.sink.internal.topic;
 
 import io.picsou.core.entry.EntryHeaders;
-import java.util.Map;
 import java.util.Optional;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
-import org.apache.kafka.common.TopicPartition;
 
 /**
  * What {@code picsou run} tells a sink about an idle topic. In a worker, the sink seeks back to a
@@ -16,11 +14,18 @@ import org.apache.kafka.common.TopicPartition;
 public record KnownPosition(String rsm, long sequence) {
   private static final String PREFIX = EntryHeaders.RSM + "=";
 
-  /** Reads the argument of {@code preCommit}. Returns nothing in a worker, or before any entry. */
-  public static Optional<KnownPosition> of(Map<TopicPartition, OffsetAndMetadata> positions) {
-    return positions.values().stream()
-        .filter(each -> each.offset() > 0 && each.metadata().startsWith(PREFIX))
-        .map(each -> new KnownPosition(each.metadata().substring(PREFIX.length()), each.offset()))
-        .findAny();
+  static boolean isIn(OffsetAndMetadata position) {
+    return position.metadata().startsWith(PREFIX);
+  }
+
+  /**
+   * Reads a position that {@code preCommit} has got. Returns nothing in a worker, or before any
+   * entry.
+   */
+  public static Optional<KnownPosition> of(OffsetAndMetadata position) {
+    return position.offset() > 0 && isIn(position)
+        ? Optional.of(
+            new KnownPosition(position.metadata().substring(PREFIX.length()), position.offset()))
+        : Optional.empty();
   }
 }

@@ -1,34 +1,18 @@
 package io.picsou.connect.sink.internal.topic;
 
-import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
 /**
  * A sparse index from sequence numbers to offsets. It holds at most {@link #MAX_POINTS} points:
  * when it is full, it drops every second point and doubles the stride.
- *
- * <p>It also stores the exact offsets at which recent replays ended, because most replays continue
- * an earlier one.
  */
-public final class OffsetIndex {
+final class OffsetIndex {
   static final int MAX_POINTS = 4096;
 
   private static final long FIRST_STRIDE = 256;
 
-  /** Each receiver that is catching up needs one resume offset. */
-  private static final int MAX_RESUME_OFFSETS = 64;
-
   private final TreeMap<Long, Long> points = new TreeMap<>();
-
-  /** By sequence number, in insertion order. */
-  private final Map<Long, Long> resumeOffsets =
-      new LinkedHashMap<>() {
-        @Override
-        protected boolean removeEldestEntry(Map.Entry<Long, Long> eldest) {
-          return size() > MAX_RESUME_OFFSETS;
-        }
-      };
 
   private long stride = FIRST_STRIDE;
 
@@ -38,7 +22,7 @@ public final class OffsetIndex {
   private long latest = Long.MIN_VALUE / 2;
 
   /** Adds a point, unless there is one less than a stride before it, or the record is a repeat. */
-  public void add(long sequence, long offset) {
+  void add(long sequence, long offset) {
     if (sequence >= latest && sequence - latest < stride) {
       return;
     }
@@ -69,7 +53,7 @@ public final class OffsetIndex {
   }
 
   /** Returns true if the index has a point at or before the sequence number. */
-  public boolean covers(long sequence) {
+  boolean covers(long sequence) {
     return points.floorKey(sequence) != null;
   }
 
@@ -77,30 +61,14 @@ public final class OffsetIndex {
    * Returns an offset at or before the entry with the given sequence number. If the index has no
    * earlier point, the result is an estimate that may be too high, because records can use more
    * offsets than sequence numbers.
-   *
-   * @param offsetsPerEntry how many offsets the estimate assumes for each entry; at least 1
    */
-  public long offsetAtOrBefore(long sequence, long offsetsPerEntry) {
+  long offsetAtOrBefore(long sequence) {
     Map.Entry<Long, Long> below = points.floorEntry(sequence);
     if (below != null) {
       return below.getValue();
     }
     Map.Entry<Long, Long> lowest = points.firstEntry();
-    // Across a gap, this can be large enough to overflow the product.
-    long entries = lowest.getKey() - sequence;
-    return entries > lowest.getValue() / offsetsPerEntry
-        ? 0
-        : lowest.getValue() - offsetsPerEntry * entries;
-  }
-
-  /** Records that a replay stopped before the given entry, which is at or after the offset. */
-  public void putResumeOffset(long sequence, long offset) {
-    resumeOffsets.put(sequence, offset);
-  }
-
-  /** Removes and returns the offset at which a replay stopped before this entry, or null. */
-  public Long removeResumeOffset(long sequence) {
-    return resumeOffsets.remove(sequence);
+    return Math.max(0, lowest.getValue() - (lowest.getKey() - sequence));
   }
 
   int size() {

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Drops records that are not entries of this log: those of earlier links, and, with {@code
  * errors.tolerance=all}, stray records from other producers. This cannot hide the loss of an entry,
- * because {@link TopicLog} still detects the gap.
+ * because {@link PartitionCursor} still detects the gap.
  */
 public final class RecordFilter {
   private static final Logger LOG = LoggerFactory.getLogger(RecordFilter.class);

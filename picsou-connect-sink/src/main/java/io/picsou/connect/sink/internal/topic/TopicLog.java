@@ -3,24 +3,19 @@ package io.picsou.connect.sink.internal.topic;
 import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Frames;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * The log in one topic partition. It checks that records continue the log without a gap, joins
- * their entries into frames, queues the frames, and maps sequence numbers to offsets to commit.
+ * The entries that a {@link PartitionCursor} has found. It drops repeats, joins the others into
+ * frames, queues the frames, and maps sequence numbers to offsets to commit.
  *
  * <p>The queue holds at most one of the worker's batches, provided that the task pauses the
  * partition while frames are queued.
@@ -31,25 +26,17 @@ public final class TopicLog {
    */
   static final int MAX_COPIED_BYTES = 64 << 10;
 
-  /** If no record arrives for this long, a search assumes that it has reached the end. */
-  public static final Duration END_OF_TOPIC_TIMEOUT = Duration.ofSeconds(5);
-
-  private static final Logger LOG = LoggerFactory.getLogger(TopicLog.class);
-
   private final int frameBytes;
   private final boolean queuesRepeats;
   private final ArrayDeque<Frame> queue = new ArrayDeque<>();
   private final List<Frame> parts = new ArrayList<>();
   private final CommitOffsets offsets = new CommitOffsets();
-  private final Lookback lookback = new Lookback();
-  private TopicPartition partition;
   private long partsBytes;
 
   /** True if the parts are adjacent in memory, so that joining them needs no copy. */
   private boolean contiguous;
 
   private long last = -1;
-  private long nextOffset;
 
   /** The highest entry that has left the queue. */
   private long removed;
@@ -70,60 +57,20 @@ public final class TopicLog {
     this.queuesRepeats = queuesRepeats;
   }
 
-  /**
-   * Sets the partition that holds the log.
-   *
-   * @throws ConnectException if more than one partition is assigned
-   */
-  public void assign(Collection<TopicPartition> partitions) {
-    for (TopicPartition each : partitions) {
-      if (partition != null && !partition.equals(each)) {
-        throw new ConnectException(
-            "Partitions %s and %s are both assigned, but a log is one partition of one topic."
-                    .formatted(partition, each)
-                + " Name one topic with one partition in the setting topics.");
-      }
-      partition = each;
-    }
-  }
-
-  public TopicPartition partition() {
-    return partition;
-  }
-
-  /** Returns true until the first record arrives. */
-  public boolean isUninitialized() {
-    return last < 0;
-  }
-
-  /** Initializes the log as if the record at an offset had been read, which ends with an entry. */
-  public void startAfter(long sequence, long offset) {
+  /** Treats the entries up to this one as read. */
+  public void startAfter(long sequence) {
     last = sequence;
-    nextOffset = offset + 1;
+  }
+
+  /** Like {@link #startAfter(long)}, for an entry whose record has a known offset. */
+  public void startAfter(long sequence, long offset) {
+    startAfter(sequence);
     offsets.add(sequence, offset);
   }
 
   /** Returns the sequence number of the last entry read, or -1. */
   public long last() {
     return last;
-  }
-
-  /**
-   * Returns true if a target can apply the next queued frame, because there is no gap before it or
-   * it starts a snapshot. It requires that a record has arrived.
-   *
-   * @param applied the last entry in the target
-   */
-  public boolean canResumeAfter(long applied) {
-    return next() <= applied + 1 || (!queue.isEmpty() && queue.peek().isStart());
-  }
-
-  /** Discards the queued frames before the next snapshot start. Returns false if there is none. */
-  public boolean skipToSnapshot() {
-    while (!queue.isEmpty() && !queue.peek().isStart()) {
-      remove();
-    }
-    return !queue.isEmpty();
   }
 
   /**
@@ -134,29 +81,12 @@ public final class TopicLog {
     return queue.isEmpty() ? last + 1 : Math.max(removed + 1, queue.peek().first());
   }
 
-  /** Returns the offset at which reading continues, normally the one after the last record. */
-  public long nextOffset() {
-    return nextOffset;
-  }
-
   /**
-   * Appends the entries of a record, and by default skips those that were already read. Records
-   * repeat after a restart, or if the source delivers at least once. A gap is allowed only before
-   * the start of a snapshot.
-   *
-   * @throws ConnectException if entries are missing before the record
-   * @throws UncertainGapException if earlier offsets may have those entries
+   * Appends the entries of a record that the cursor has accepted, and by default skips those that
+   * were already read.
    */
   public void append(Frame entries, SinkRecord record) {
     long sequence = entries.first();
-    if (isUninitialized()) {
-      last = sequence - 1;
-    }
-    lookback.observe(record.kafkaOffset());
-    if (sequence > last + 1 && !entries.isStart()) {
-      throw gapBefore(sequence, record);
-    }
-    nextOffset = record.kafkaOffset() + 1;
     if (queuesRepeats && sequence <= last) {
       addPart(entries.slice(sequence, Math.min(last, entries.last())));
     }
@@ -165,34 +95,6 @@ public final class TopicLog {
       addPart(entries.slice(Math.max(sequence, last + 1), entries.last()));
       last = entries.last();
     }
-  }
-
-  private ConnectException gapBefore(long sequence, SinkRecord record) {
-    String message =
-        "%s is entry %d, but entry %d belongs there: entries are missing in the topic. It must"
-                .formatted(RecordDecoder.describe(record), sequence, last + 1)
-            + " have one writer, neither compaction nor skipped records; rewrite it from the"
-            + " log. If the topic has the entries, check the settings transforms and"
-            + " errors.tolerance, by which the worker drops records.";
-    OptionalLong earlier =
-        declaresGap(record) ? OptionalLong.empty() : lookback.next(record.kafkaOffset());
-    if (earlier.isEmpty()) {
-      return new ConnectException(message);
-    }
-    endFrame();
-    nextOffset = earlier.getAsLong();
-    LOG.warn(
-        "{} is entry {}, but entry {} is next. Looking for it from offset {}",
-        RecordDecoder.describe(record),
-        sequence,
-        last + 1,
-        nextOffset);
-    return new UncertainGapException(message);
-  }
-
-  /** Returns whether a record's own source has skipped the entries before it. */
-  public static boolean declaresGap(SinkRecord record) {
-    return record.headers().lastWithName(EntryHeaders.GAP) != null;
   }
 
   private void addPart(Frame entries) {
@@ -263,7 +165,8 @@ public final class TopicLog {
    * Returns the offset to commit when all entries up to the sequence number are durable, or an
    * empty map if there is none yet. The argument must never decrease between calls.
    */
-  public Map<TopicPartition, OffsetAndMetadata> offsetsToCommit(long sequence) {
+  public Map<TopicPartition, OffsetAndMetadata> offsetsToCommit(
+      TopicPartition partition, long sequence) {
     long offset = offsets.offsetAfter(sequence);
     return offset < 0 ? Map.of() : Map.of(partition, new OffsetAndMetadata(offset));
   }

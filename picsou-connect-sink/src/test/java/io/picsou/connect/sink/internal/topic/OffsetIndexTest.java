@@ -13,7 +13,7 @@ class OffsetIndexTest {
     }
 
     assertThat(index.size()).isLessThanOrEqualTo(OffsetIndex.MAX_POINTS);
-    assertThat(index.offsetAtOrBefore(1_234_567, 1)).isBetween(2 * 1_230_000L, 2 * 1_234_567L);
+    assertThat(index.offsetAtOrBefore(1_234_567)).isBetween(2 * 1_230_000L, 2 * 1_234_567L);
   }
 
   @Test
@@ -22,8 +22,6 @@ class OffsetIndexTest {
     index.add(1000, 2500);
 
     assertThat(index.covers(400)).isFalse();
-    assertThat(index.offsetAtOrBefore(400, 1)).isEqualTo(1900);
-    assertThat(index.offsetAtOrBefore(400, 2)).isEqualTo(1300);
-    assertThat(index.offsetAtOrBefore(400, 8)).isZero();
+    assertThat(index.offsetAtOrBefore(400)).isEqualTo(1900);
   }
 }

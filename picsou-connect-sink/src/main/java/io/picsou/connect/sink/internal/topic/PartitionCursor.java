@@ -1,0 +1,368 @@
+package io.picsou.connect.sink.internal.topic;
+
+import io.picsou.core.entry.Frame;
+import io.picsou.rsm.etcd.internal.records.DrainReport;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.connect.sink.SinkRecord;
+
+/**
+ * Finds the entries of a partition in sequence order, in any order of their records.
+ *
+ * <p>Restarted and frozen source tasks repeat records, a rejected batch is written after its
+ * successors, and Kafka loses heads and tails. So if a later entry arrives than the next one, the
+ * cursor <i>searches</i>. First it reads from earlier and earlier offsets. Then it reports a {@link
+ * Gap}, and reads on, where it may still find the entry, or a snapshot, or the end. Only records
+ * advance a search, so a silent broker leaves it open.
+ *
+ * <p>The cursor passes an entry only if the caller has it from elsewhere, or if a snapshot replaces
+ * it. A search uses no conclusion of earlier reads, so a running task behaves like a restarted one.
+ * Not thread-safe.
+ */
+public final class PartitionCursor {
+  /**
+   * How far a record can be from its neighbors in the log. This is more than a source task has in
+   * flight, and keeps a hole from costing a read of the whole topic.
+   */
+  private static final long MAX_DISORDER = 1_000_000;
+
+  private static final long FIRST_STEP = 64;
+  private static final int GROWTH = 8;
+  private static final int MAX_SNAPSHOTS = 1 << 10;
+  private static final long NONE = Long.MAX_VALUE;
+
+  /** The records that were read without a seek in between. */
+  private static final class Pass {
+    final long from;
+    long firstOffset = NONE;
+
+    /** Whether it began before the next entry, and whether it has reached a later one. */
+    boolean hasEarlier;
+
+    boolean hasLater;
+
+    Pass(long from) {
+      this.from = from;
+    }
+  }
+
+  /** What is known about the entries that were passed in search of the next one. */
+  private static final class Search {
+    /** The offsets of snapshot starts by their sequence numbers. */
+    final TreeMap<Long, Long> snapshots = new TreeMap<>();
+
+    /** The lowest later entry, and its offset. */
+    long later = NONE;
+
+    long laterOffset;
+    boolean laterBeginsLog;
+
+    /** Whether the source itself has replaced the entry by a snapshot. */
+    boolean isDeclared;
+
+    long step = FIRST_STEP;
+    long earliestOffset = NONE;
+    boolean hasSeenEnd;
+    boolean isUnmeasured;
+    boolean takesSnapshot;
+  }
+
+  private final PartitionConsumer consumer;
+  private final int overlap;
+  private long next;
+  private long position;
+  private Pass pass = new Pass(NONE);
+
+  /** This is null while the records continue the log. */
+  private Search search;
+
+  /** Whether the current batch has had the next entry. */
+  private boolean hasAdvanced;
+
+  /**
+   * Creates a cursor at the consumer's position.
+   *
+   * @param next the first entry to find
+   * @param overlap how many entries before that one a seek aims at, for a target that compares them
+   */
+  public PartitionCursor(PartitionConsumer consumer, long next, int overlap) {
+    this.consumer = consumer;
+    this.next = next;
+    this.overlap = overlap;
+    this.position = consumer.highestOffset() + 1;
+  }
+
+  /** Returns the first entry that the cursor has not passed. */
+  public long next() {
+    return next;
+  }
+
+  /** Seeks to where the next entry probably is, if the consumer has read beyond it. */
+  public void rewind() {
+    if (next <= consumer.highest()) {
+      moveTo(estimate());
+    }
+  }
+
+  /** Takes the consumer back from another cursor. */
+  public void resume() {
+    if (search == null || pass.firstOffset == NONE) {
+      consumer.seek(position);
+    } else {
+      consumer.seek(position - 1); // A new proof of the end needs a record, and no other may come.
+      search.hasSeenEnd = false;
+    }
+  }
+
+  /**
+   * Passes the entries before this one, because the destination does not need them from this
+   * cursor.
+   */
+  public void advanceTo(long entry) {
+    if (entry > next) {
+      next = entry;
+      if (search != null) {
+        search.takesSnapshot = false;
+      }
+    }
+  }
+
+  /**
+   * Reads a record. Returns whether it has the next entry or earlier ones, so that it leaves no
+   * gap.
+   */
+  public boolean read(Frame entries, SinkRecord record) {
+    if (consumer.isSeeking()) {
+      return false;
+    }
+    long offset = record.originalKafkaOffset();
+    consumer.onEntry(entries.last(), offset);
+    position = offset + 1;
+    pass.firstOffset = Math.min(pass.firstOffset, offset);
+    if (entries.first() > next) {
+      onLaterRecord(entries, record);
+      return false;
+    }
+    pass.hasEarlier |= !pass.hasLater;
+    hasAdvanced |= entries.last() >= next;
+    advanceTo(entries.last() + 1);
+    return true;
+  }
+
+  /**
+   * Like {@link #read}, but also accepts a snapshot for which the source or {@link #skipToSnapshot}
+   * has decided.
+   */
+  public boolean readAcrossGaps(Frame entries, SinkRecord record) {
+    if (read(entries, record)) {
+      return true;
+    }
+    boolean crosses =
+        !consumer.isSeeking()
+            && entries.isStart()
+            && (declaresGap(entries, record)
+                || search.takesSnapshot
+                || (consumer.isOrdered() && hasLookedBack()));
+    if (crosses) {
+      search = null;
+      next = entries.last() + 1;
+      hasAdvanced = true;
+      pass.hasEarlier = true;
+    }
+    return crosses;
+  }
+
+  private boolean declaresGap(Frame entries, SinkRecord record) {
+    return entries.isStart() && TopicLog.precedingSequence(entries, record) < next;
+  }
+
+  private void onLaterRecord(Frame entries, SinkRecord record) {
+    long offset = record.originalKafkaOffset();
+    if (search == null) {
+      beginSearch(offset);
+    }
+    pass.hasLater = true;
+    search.isDeclared |= declaresGap(entries, record);
+    if (entries.first() < search.later) {
+      search.later = entries.first();
+      search.laterOffset = offset;
+      search.laterBeginsLog = TopicLog.beginsTrimmedLog(entries, record);
+    }
+    if (entries.isStart()) {
+      search.snapshots.putIfAbsent(entries.first(), offset);
+      if (search.snapshots.size() > MAX_SNAPSHOTS) {
+        search.snapshots.pollLastEntry();
+      }
+    }
+  }
+
+  /**
+   * Records that were read before the gap do not count, because Kafka may have truncated and
+   * rewritten their offsets.
+   */
+  private void beginSearch(long offset) {
+    boolean hasEarlier = pass.hasEarlier;
+    pass = new Pass(hasEarlier ? offset : Math.min(offset, pass.from));
+    pass.firstOffset = offset;
+    pass.hasEarlier = hasEarlier;
+    search = new Search();
+    search.laterOffset = offset;
+    consumer.forgetEnd();
+  }
+
+  /** Takes the next step of a search. Call it after each batch, even an empty one. */
+  public void endBatch() {
+    boolean advanced = hasAdvanced;
+    hasAdvanced = false;
+    if (search != null
+        && (next >= search.later
+            || (search.later == NONE && advanced)
+            || next > consumer.highest())) {
+      endSearch(advanced);
+    } else if (!advanced && !consumer.isSeeking()) {
+      continueSearch();
+    }
+  }
+
+  private void continueSearch() {
+    if (search == null) {
+      if (next <= consumer.highest() && isPastHighest()) {
+        // The partition ends with repeated records, so no later entry will reveal the gap.
+        beginSearch(position - 1);
+      }
+    } else if (hasLookedBack()) {
+      lookForEnd();
+    } else if (pass.hasLater || isPastHighest()) {
+      lookBack();
+    }
+  }
+
+  /** Returns to the entries that the search has passed, unless they have come again. */
+  private void endSearch(boolean advanced) {
+    long laterOffset = search.laterOffset;
+    search = null;
+    if (next > consumer.highest()) {
+      if (!advanced) {
+        moveTo(consumer.highestOffset());
+      }
+    } else if (!advanced || pass.hasLater) {
+      moveTo(Math.max(laterOffset, estimate()));
+    }
+  }
+
+  /** The distance grows geometrically, which bounds how often a record is read. */
+  private void lookBack() {
+    long offset = pass.from - search.step;
+    if (pass.firstOffset >= search.earliestOffset) {
+      // The last step has found no earlier record, so retention has probably deleted them.
+      long limit = search.laterOffset - MAX_DISORDER;
+      offset = pass.from > limit ? limit : 0;
+    } else if (!pass.hasEarlier) {
+      offset =
+          consumer.isOrdered()
+              ? Math.min(pass.from - 1, next - 1 - overlap)
+              : Math.min(offset, estimate());
+    }
+    search.earliestOffset = pass.firstOffset;
+    search.step = Math.min(pass.from, search.step * GROWTH);
+    moveTo(Math.max(floor(), offset));
+  }
+
+  /** Returns the lowest offset at which the next entry can be. */
+  private long floor() {
+    return pass.hasEarlier ? Math.max(0, search.laterOffset - MAX_DISORDER) : 0;
+  }
+
+  /** Whether the next entry is known not to be before the position. */
+  private boolean hasLookedBack() {
+    boolean hasBegunEarly =
+        pass.from <= floor() || (consumer.isOrdered() && (pass.hasEarlier || pass.from < next));
+    return search.isDeclared || (hasBegunEarly && (pass.hasLater || isPastHighest()));
+  }
+
+  private void lookForEnd() {
+    if (!search.hasSeenEnd) {
+      DrainReport.State state = consumer.findEnd();
+      search.isUnmeasured = state == DrainReport.State.UNMEASURED;
+      search.hasSeenEnd =
+          state == DrainReport.State.END
+              || (search.isUnmeasured && consumer.endsAtSameRecordAgain());
+    }
+  }
+
+  private long estimate() {
+    return consumer.index.offsetAtOrBefore(consumer.index.covers(next) ? next : next - overlap);
+  }
+
+  private void moveTo(long offset) {
+    position = offset;
+    pass = new Pass(offset);
+    consumer.seek(offset);
+  }
+
+  /** Whether the cursor has read beyond the highest entry that any cursor has seen. */
+  public boolean isPastHighest() {
+    return pass.firstOffset != NONE && position > consumer.highestOffset();
+  }
+
+  public boolean isSearching() {
+    return search != null;
+  }
+
+  /** Returns the entries that a search is looking for, once it has seen a later one. */
+  public Optional<Gap> suspectedGap() {
+    if (search == null || search.later == NONE || next >= search.later) {
+      return Optional.empty();
+    }
+    Gap.Kind kind = pass.hasEarlier ? Gap.Kind.HOLE : Gap.Kind.EXPIRED;
+    return Optional.of(
+        new Gap(
+            consumer.partition(),
+            search.laterBeginsLog ? Gap.Kind.TRIMMED : kind,
+            next,
+            search.later,
+            search.laterOffset));
+  }
+
+  /** Returns the same, once they are known not to be before the position. */
+  public Optional<Gap> gap() {
+    return suspectedGap().filter(each -> hasLookedBack());
+  }
+
+  /**
+   * Whether the {@link #gap} is proven up to the end of the partition. A source may still fill it
+   * later.
+   */
+  public boolean hasSeenEnd() {
+    return gap().isPresent() && search.hasSeenEnd;
+  }
+
+  /** Returns the snapshot starts that were seen after the gap, in ascending order. */
+  public List<Long> snapshots() {
+    return search == null ? List.of() : List.copyOf(search.snapshots.keySet());
+  }
+
+  /**
+   * Whether a snapshot follows the gap. The entries of a hole may come even later, so they are
+   * ruled out first.
+   */
+  public boolean needsSnapshot() {
+    return gap().isPresent()
+        && !search.snapshots.isEmpty()
+        && (search.isDeclared
+            || !pass.hasEarlier
+            || search.hasSeenEnd
+            || search.isUnmeasured
+            || position - search.laterOffset > MAX_DISORDER);
+  }
+
+  /** Resumes at the first snapshot after the gap, or at a later one if that expires meanwhile. */
+  public void skipToSnapshot() {
+    position = search.snapshots.firstEntry().getValue();
+    search.snapshots.clear();
+    search.takesSnapshot = true;
+    search.hasSeenEnd = false;
+    consumer.seek(position);
+  }
+}
