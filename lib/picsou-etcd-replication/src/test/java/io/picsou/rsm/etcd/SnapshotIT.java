@@ -233,6 +233,19 @@ class SnapshotIT {
   }
 
   @Test
+  void continuesTheIntervalOfAnEarlierTask() {
+    fill(3, 10);
+    String key = "picsou/applied/interval/" + LogCopy.LOG;
+    long began = System.currentTimeMillis() - 3_600_000;
+    source.put(key, "v1 " + began);
+    copy = new LogCopy(from, 0, to, EtcdConfig.SNAPSHOT_INTERVAL, "3600000").start();
+
+    Awaitility.await("the next interval begins").until(() -> source.get(key).getVersion() == 2);
+    awaitEqual();
+    Awaitility.await().until(() -> copy.starts() == 1);
+  }
+
+  @Test
   void beginsASnapshotWhenAskedTo() {
     fill(3, 10);
     copy.start();

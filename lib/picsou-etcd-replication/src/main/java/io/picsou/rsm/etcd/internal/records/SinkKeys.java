@@ -137,6 +137,19 @@ public record SinkKeys(String prefix, String log) {
     return key("lock/");
   }
 
+  /** Returns the key that records the last repair of the link, or the removal of its connectors. */
+  public ByteString repair() {
+    return key("repair/");
+  }
+
+  /**
+   * Returns the key that holds the time at which the snapshot interval began, in the source
+   * cluster.
+   */
+  public ByteString snapshotInterval() {
+    return key("interval/");
+  }
+
   /** Returns the key by which a command asks the sink where its partitions end. */
   public ByteString drainRequest() {
     return key("drain/");

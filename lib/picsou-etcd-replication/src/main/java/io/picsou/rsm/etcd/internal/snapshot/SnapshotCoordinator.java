@@ -10,6 +10,7 @@ import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.history.RaftPosition;
 import io.picsou.rsm.etcd.internal.history.RaftProbe;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.timeline.AnchorWriter;
@@ -63,7 +64,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
   private final KvClient requests;
   private final SnapshotChunkReader chunks;
   private final SnapshotSelector selector;
-  private final long intervalMicros;
+  private final SnapshotSchedule schedule;
 
   /** The marker to write next, or null. */
   private SnapshotMarker nextMarker;
@@ -71,8 +72,10 @@ public final class SnapshotCoordinator implements AutoCloseable {
   /** The mod revision that the marker key must have for that write to succeed. */
   private long expectedMarkerRevision;
 
-  /** When the last marker was read. The snapshot interval is measured from then. */
-  private long lastMarkerMicros;
+  /**
+   * Whether the last snapshot is known to have ended, or none has begun, so that the interval runs.
+   */
+  private boolean isBetweenSnapshots;
 
   private final LogAdmission admission;
   private final LogRegistration registration;
@@ -149,7 +152,11 @@ public final class SnapshotCoordinator implements AutoCloseable {
     this.resumes = resumes;
     this.chunks = new SnapshotChunkReader(requests, rsmId, keys);
     this.selector = new SnapshotSelector(keysDigest, CHUNK_BYTES);
-    this.intervalMicros = config.getDuration(EtcdConfig.SNAPSHOT_INTERVAL).toNanos() / 1_000;
+    this.schedule =
+        new SnapshotSchedule(
+            requests,
+            new SinkKeys(config.appliedPrefix(), rsmId).snapshotInterval(),
+            config.getDuration(EtcdConfig.SNAPSHOT_INTERVAL));
   }
 
   /** Returns a time that never steps, and that is high enough to mark a log as renumbered. */
@@ -227,7 +234,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
     nextMarker = marker.isEnd() ? null : marker.next(revision, chunk);
     chunks.recordProgress(marker, chunk);
     expectedMarkerRevision = revision;
-    lastMarkerMicros = epochMicros();
+    isBetweenSnapshots = marker.isEnd();
     snapshotRequested = false;
     store.onMarkerRead();
     requestSentMicros = 0;
@@ -282,7 +289,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
     }
     snapshotRequested = found == null && isRead && state.markerRevision() > 0;
     expectedMarkerRevision = isRead ? state.markerRevision() : UNREAD;
-    lastMarkerMicros = epochMicros();
+    isBetweenSnapshots = isRead && nextMarker == null && !restoreGuard.isWiped(state, resumes);
     return true;
   }
 
@@ -347,8 +354,9 @@ public final class SnapshotCoordinator implements AutoCloseable {
    * faster.
    */
   public void writeNextMarker(long shift) throws InterruptedException {
-    long now = epochMicros();
-    boolean isDue = intervalMicros > 0 && now - lastMarkerMicros >= intervalMicros;
+    long now = epochMicros() / 1_000;
+    boolean isDue =
+        isBetweenSnapshots && !snapshotRequested && schedule.isDue(expectedMarkerRevision, now);
     if (nextMarker == null && (snapshotRequested || isDue)) {
       SnapshotMarkerStore.State state = store.tryRead();
       if (state != null) {
@@ -360,7 +368,8 @@ public final class SnapshotCoordinator implements AutoCloseable {
         if (state.markerRevision() == 0) {
           expectedMarkerRevision = 0; // The marker key was deleted, or never written.
         }
-        lastMarkerMicros = now;
+        schedule.restart(now);
+        isBetweenSnapshots = nextMarker == null;
         snapshotRequested = false;
       }
     }
