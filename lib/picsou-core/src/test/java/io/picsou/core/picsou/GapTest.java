@@ -93,6 +93,17 @@ class GapTest {
     assertThat(one.historyWanted()).isZero();
   }
 
+  @Test
+  void anEntryThatIsWrittenAgainIsNoLongerReportedAsUnavailable() {
+    PicsouSender one = new PicsouSender(Fixtures.link(1, 3), 0, Fixtures.options(1, 64), 100);
+    assertThat(wantedBy(one, 0)).isEqualTo(11);
+    one.historyGone(11, new long[0], 0);
+    assertThat(wantedBy(one, 20)).isZero();
+
+    one.history(run(11), 40 * SECOND);
+    assertThat(wantedBy(one, 40)).isPositive();
+  }
+
   /** The snapshot that a source writes for them may lie beyond the sender's full window. */
   @Test
   void aStartIsSearchedForAsLongAsAllReceiversWait() {

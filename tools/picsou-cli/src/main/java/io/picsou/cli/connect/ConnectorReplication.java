@@ -1,6 +1,7 @@
 package io.picsou.cli.connect;
 
 import io.etcd.jetcd.api.RequestOp;
+import io.picsou.cli.connect.LinkRepair.Damage;
 import io.picsou.cli.connect.check.MemberCheck;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
@@ -15,6 +16,8 @@ import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.failover.LogSource;
+import io.picsou.rsm.etcd.internal.failover.RefusedException;
+import io.picsou.rsm.etcd.internal.failover.RepairNeededException;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
@@ -33,6 +36,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -42,6 +46,7 @@ final class ConnectorReplication implements Replication {
   private final PairWorkers workers;
   private final ConnectMirror wanted;
   private final boolean allowIncomplete;
+  private final DamageMonitor damage;
 
   /** The pair's own connectors at the last observation, for both directions. */
   private final List<PairConnectors> registered = new ArrayList<>();
@@ -76,6 +81,12 @@ final class ConnectorReplication implements Replication {
   /** What the last plan changes in the registered link; null if it does not resume that link. */
   private LinkUpdate update;
 
+  /**
+   * What the link of the standby's checkpoint lacked at the last observation; null unless that can
+   * be restored.
+   */
+  private MissingConnectors missing;
+
   /** The entry after which this command has moved the link to new topics; 0 if it has not. */
   private long handedOverAfter;
 
@@ -91,6 +102,7 @@ final class ConnectorReplication implements Replication {
     this.wanted = wanted;
     this.link = wanted;
     this.allowIncomplete = allowIncomplete;
+    this.damage = new DamageMonitor(session.timeout(), Time.SYSTEM);
   }
 
   private ConnectMirror direction(Step.Side reader) {
@@ -138,8 +150,14 @@ final class ConnectorReplication implements Replication {
                     .equals("replace"),
             Connectors.Backlog.UNKNOWN,
             problem(direction, atSource, sending, atTarget, receiving));
-    if (reader != Step.Side.SOURCE || !session.isLost(direction.from())) {
+    if (reader != Step.Side.SOURCE) {
       return observed;
+    }
+    if (!session.isLost(direction.from())) {
+      boolean isIncomplete =
+          !observed.areComplete() && observed.problem().isEmpty() && !observed.replacing();
+      missing = isIncomplete && source.isReachable() ? findMissing(target) : null;
+      return missing == null ? observed : observed.asRestorable();
     }
     readLostOffsets(sending);
     // A request for offsets can wait for a rebalance or a silent broker, and a drain needs none.
@@ -152,6 +170,29 @@ final class ConnectorReplication implements Replication {
             || Planner.drains(source, target, drainable)
         ? drainable
         : observed.withBacklog(backlog(sending, lastReceived(target), target));
+  }
+
+  /**
+   * Returns null unless the link of the checkpoint still exists, and all registered connectors
+   * belong to it.
+   */
+  private MissingConnectors findMissing(ClusterState target) throws InterruptedException {
+    LinkId id = target.recordedLink();
+    ConnectMirror recorded =
+        new ConnectMirror(
+            wanted.pair(), wanted.from(), wanted.to(), id.text(), 0, id.baseRevision(), false);
+    Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);
+    registered.stream()
+        .filter(each -> each.direction().from().equals(wanted.from()))
+        .forEach(each -> found.putAll(each.found()));
+    boolean areItsOwn =
+        found.entrySet().stream()
+            .allMatch(each -> recorded.owns(each.getKey(), each.getValue().settings()));
+    return LinkId.ofTag(id.text()).isKnown()
+            && areItsOwn
+            && session.repairs(recorded).isRestorable()
+        ? MissingConnectors.of(workers, recorded, found, target.revision())
+        : null;
   }
 
   /** The connectors are null if their workers do not answer. */
@@ -246,7 +287,7 @@ final class ConnectorReplication implements Replication {
     Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);
     registered.stream()
         .filter(each -> each.direction().from().equals(link.from()))
-        .filter(each -> each.link().equals(link.id()))
+        .filter(each -> missing != null || each.link().equals(link.id()))
         .forEach(each -> found.putAll(each.found()));
     return found;
   }
@@ -283,9 +324,15 @@ final class ConnectorReplication implements Replication {
       }
     }
     if (!steps.contains(new Step.CreateConnectors())) {
-      update = LinkUpdate.plan(workers, link, observedLink());
+      link = missing == null ? link : missing.link();
+      update = LinkUpdate.plan(workers, link, withMissing(observedLink()));
       update.check(!steps.contains(new Step.Validate(Step.Side.SOURCE)));
     }
+  }
+
+  private Map<ConnectorRole, RegisteredConnector> withMissing(
+      Map<ConnectorRole, RegisteredConnector> found) throws InterruptedException {
+    return missing == null ? found : missing.addTo(found);
   }
 
   /**
@@ -317,6 +364,9 @@ final class ConnectorReplication implements Replication {
   @Override
   public void describeChanges() {
     if (update != null) {
+      if (missing != null) {
+        missing.describe();
+      }
       update.describe();
     }
   }
@@ -399,31 +449,77 @@ final class ConnectorReplication implements Replication {
       }
     } else {
       Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
-      if (!update.wasPlannedFor(found)) {
+      if (!update.wasPlannedFor(withMissing(found))
+          || !found.keySet().equals(observedLink().keySet())) {
         return false;
       }
-      Reconciler reconciler = session.reconciler(link);
-      // A link that only has to deliver its last entries needs no more than a majority of its
-      // tasks.
-      Goal.Move move = isSwitch ? Goal.Move.IF_HALF_ARE_LOST : Goal.Move.IF_ANY_IS_LOST;
-      if (update.needsHandover()) {
-        handedOverAfter =
-            new Handover(
-                    workers,
-                    update,
-                    reconciler,
-                    standby(position, found),
-                    source(),
-                    session.timeout())
-                .run(found);
-        session.drainRequests().withdraw();
+      if (missing != null) {
+        missing.register(session.reconciler(link));
+        found = workers.find(link);
+        update = LinkUpdate.plan(workers, link, found);
       }
-      if (update.needsHandover() || reconciler.require(update.running(move))) {
-        restartedAt = Time.SYSTEM.now();
-      }
+      applyUpdate(found, standby(position, found));
     }
     resumed = true;
     return true;
+  }
+
+  private void applyUpdate(Map<ConnectorRole, RegisteredConnector> found, Standby standby)
+      throws InterruptedException {
+    Reconciler reconciler = session.reconciler(link);
+    LinkRepair.findLostOffsets(workers, link, found, standby.checkpoint())
+        .ifPresent(damage::report);
+    Optional<Damage> known = damage.take();
+    if (known.isPresent()) {
+      repair(found, standby, known.get());
+    } else if (update.needsHandover()) {
+      try {
+        handedOverAfter =
+            new Handover(workers, update, reconciler, standby, source(), session.timeout())
+                .run(found);
+      } catch (RepairNeededException e) {
+        damage.report(Damage.AT_STANDBY);
+        throw e;
+      }
+    } else {
+      // A link that only has to deliver its last entries needs no more than a majority of its
+      // tasks.
+      Goal.Move move = isSwitch ? Goal.Move.IF_HALF_ARE_LOST : Goal.Move.IF_ANY_IS_LOST;
+      if (!reconciler.require(update.running(move))) {
+        return;
+      }
+    }
+    session.drainRequests().withdraw();
+    restartedAt = Time.SYSTEM.now();
+  }
+
+  /** A link that is only slow must not fail the command because the workers forbid its repair. */
+  private void repair(Map<ConnectorRole, RegisteredConnector> found, Standby standby, Damage known)
+      throws InterruptedException {
+    try {
+      handedOverAfter =
+          new LinkRepair(
+                  workers,
+                  update,
+                  session.reconciler(link),
+                  standby,
+                  source(),
+                  session.repairs(link),
+                  session.timeout())
+              .run(found, known);
+    } catch (RsmException e) {
+      if (known != Damage.SUSPECTED
+          || e instanceof RefusedException
+          || Handover.isUnfinished(link, workers.find(link))) {
+        throw e;
+      }
+      session.say("warning: The link was not repaired: " + e.getMessage());
+    }
+  }
+
+  /** A new link cannot have lost anything, and clients wait during a switch. */
+  private boolean mayRepair() {
+    return update != null && !isSwitch;
   }
 
   private Standby standby(Position position, Map<ConnectorRole, RegisteredConnector> found)
@@ -434,7 +530,10 @@ final class ConnectorReplication implements Replication {
   @Override
   public boolean checkRunning() throws InterruptedException {
     if (resumed) {
-      refuseFailures();
+      Map<ConnectorRole, RegisteredConnector> found = refuseFailures();
+      if (mayRepair()) {
+        damage.checkProgress(session.site(link, link.to()).checkpointWrittenAt(), found.values());
+      }
     }
     return resumed;
   }
@@ -454,7 +553,16 @@ final class ConnectorReplication implements Replication {
               link.baseRevision());
       result =
           reconciler.run(
-              new Goal.Delivered(sequence, session.timeout()), standby(applied, observedLink()));
+              new Goal.Delivered(
+                  sequence,
+                  session.timeout(),
+                  mayRepair() ? damage.stallTimeout() : session.timeout()),
+              standby(applied, workers.find(link)));
+      session.drainRequests().withdraw();
+      if (result.verdict() == Verdict.FAILED && mayRepair()) {
+        refuseFailures();
+        damage.onStall();
+      }
     }
     if (result.verdict() == Verdict.FAILED) {
       refuseFailures();
@@ -462,17 +570,23 @@ final class ConnectorReplication implements Replication {
     }
   }
 
-  private void refuseFailures() throws InterruptedException {
+  /** Returns the connectors, unless one has failed. */
+  private Map<ConnectorRole, RegisteredConnector> refuseFailures() throws InterruptedException {
+    Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
     List<String> failures =
-        ConnectorPlanner.failures(workers.find(link).values(), restartedAt, Time.SYSTEM.now());
-    if (!failures.isEmpty()) {
-      throw RsmException.fatal(
-          "%s%nFix that, then repeat this command. If %s has the data to keep, you can also %s"
-              .formatted(
-                  String.join(System.lineSeparator(), failures),
-                  link.from().name(),
-                  LinkUpdate.newCopy(link)));
+        ConnectorPlanner.failures(found.values(), restartedAt, Time.SYSTEM.now());
+    if (failures.isEmpty()) {
+      return found;
     }
+    if (mayRepair()) {
+      damage.checkFailures(link, found);
+    }
+    throw RsmException.fatal(
+        "%s%nFix that, then repeat this command. If %s has the data to keep, you can also %s"
+            .formatted(
+                String.join(System.lineSeparator(), failures),
+                link.from().name(),
+                LinkUpdate.newCopy(link)));
   }
 
   @Override

@@ -68,6 +68,9 @@ final class DrainRequests {
   /** Returns the request for the sink among some registered connectors. It may be unsent. */
   DrainRequest of(ConnectMirror link, Map<ConnectorRole, RegisteredConnector> found)
       throws InterruptedException {
+    if (!found.keySet().containsAll(link.rolesAt(link.to()))) {
+      throw RsmException.fatal("Another command has removed the connectors. Repeat this command.");
+    }
     RegisteredConnector sink = found.get(ConnectorRole.ETCD_SINK);
     String registered =
         sink.settings().getOrDefault(RecordSettings.LINK_ID, sink.setting("topics"));

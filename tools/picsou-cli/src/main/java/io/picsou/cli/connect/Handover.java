@@ -11,6 +11,7 @@ import io.picsou.cli.connect.planner.Goal;
 import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.failover.RepairNeededException;
 import io.picsou.rsm.etcd.internal.failover.Replication.Primary;
 import java.time.Duration;
 import java.util.List;
@@ -42,7 +43,10 @@ record Handover(
   private static final Set<String> TOPIC_SETTINGS =
       Set.of("topics", RecordSettings.LINK_ID, "tasks.max");
 
-  private record Start(long checkpoint, Map<String, Object> sourceOffset) {}
+  /**
+   * Where the new topics begin, and the offset from which the etcd source reads every later entry.
+   */
+  record Start(long checkpoint, Map<String, Object> sourceOffset) {}
 
   /** Whether some connectors of a link show that a handover was interrupted. */
   static boolean isUnfinished(ConnectMirror link, Map<ConnectorRole, RegisteredConnector> found) {
@@ -61,17 +65,27 @@ record Handover(
    */
   long run(Map<ConnectorRole, RegisteredConnector> found) throws InterruptedException {
     ConnectMirror link = update.link();
-    workers.say("Handing the link over to %s.".formatted(update.goal()));
-    update.warnOfReverseTopics();
+    announce();
     Start start;
     try {
       start = stopAtCheckpoint(link, found);
-    } catch (RsmException e) {
+    } catch (RsmException | RepairNeededException e) {
       if (!isUnfinished(link, found)) {
         resumeAfter(e, link);
       }
       throw e;
     }
+    return finish(start);
+  }
+
+  void announce() {
+    workers.say("Handing the link over to %s.".formatted(update.goal()));
+    update.warnOfReverseTopics();
+  }
+
+  /** Moves the four connectors, which must be stopped, and starts them. Returns the checkpoint. */
+  long finish(Start start) throws InterruptedException {
+    ConnectMirror link = update.link();
     // No offset changes before the generations differ, or after they are equal again.
     change(ConnectorRole.ETCD_SINK);
     workers.moveReplicas(
@@ -114,10 +128,7 @@ record Handover(
   private long drain(ConnectMirror link, Map<ConnectorRole, RegisteredConnector> found)
       throws InterruptedException {
     RegisteredConnector sink = found.get(ConnectorRole.ETCD_SINK);
-    Map<String, String> sinkSettings =
-        sink.settingsWith(
-            update.settings(ConnectorRole.ETCD_SINK),
-            key -> suitsOldTopic(key, !sink.failures().isEmpty()));
+    Map<String, String> sinkSettings = settingsForDrain(sink, update);
     Map<ConnectorRole, Map<String, String>> carriers = LinkUpdate.settingsOf(found);
     carriers.remove(ConnectorRole.ETCD_SOURCE);
     carriers.put(ConnectorRole.ETCD_SINK, sinkSettings);
@@ -131,9 +142,19 @@ record Handover(
                 sinkSettings, sink.runsAllTasks(), lastAtSource, /* isFinal= */ true, timeout),
             standby);
     if (result.verdict() == Verdict.FAILED) {
+      if (LinkRepair.hasReadItsTopic(workers.find(link).get(ConnectorRole.ETCD_SINK), standby)) {
+        throw new RepairNeededException(
+            "The topic at %s has lost entries.".formatted(link.to().name()));
+      }
       throw failure(link, result.reason());
     }
     return lastAtSource;
+  }
+
+  static Map<String, String> settingsForDrain(RegisteredConnector sink, LinkUpdate update) {
+    return sink.settingsWith(
+        update.settings(ConnectorRole.ETCD_SINK),
+        key -> suitsOldTopic(key, !sink.failures().isEmpty()));
   }
 
   /**
@@ -158,7 +179,8 @@ record Handover(
   }
 
   /** Lets the old generation continue, as far as the workers allow. */
-  private void resumeAfter(RsmException failure, ConnectMirror link) throws InterruptedException {
+  private void resumeAfter(RuntimeException failure, ConnectMirror link)
+      throws InterruptedException {
     try {
       reconciler.require(
           new Goal.Running(LinkUpdate.settingsOf(workers.find(link)), Goal.Move.ALWAYS));

@@ -83,8 +83,15 @@ final class LinkUpdate {
     }
     LinkUpdate inPlace = new LinkUpdate(workers, link.inGeneration(generation), registered, false);
     return Handover.isUnfinished(link, found) || !inPlace.changes(SettingKind.HANDOVER).isEmpty()
-        ? new LinkUpdate(workers, link.inGeneration(generation + 1), registered, true)
+        ? inPlace.withHandover()
         : inPlace;
+  }
+
+  /** Returns the same update in new topics. */
+  LinkUpdate withHandover() throws InterruptedException {
+    return needsHandover
+        ? this
+        : new LinkUpdate(workers, link.inGeneration(link.generation() + 1), registered, true);
   }
 
   static Map<ConnectorRole, Map<String, String>> settingsOf(

@@ -15,9 +15,11 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.failover.Operator;
+import io.picsou.rsm.etcd.internal.failover.RepairStore;
 import io.picsou.rsm.etcd.internal.failover.RescueFile;
 import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.promotion.Promotion;
+import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
@@ -158,6 +160,14 @@ final class PairSession implements Operator, AutoCloseable {
         end.addresses(),
         scope,
         direction.pair().log(pair.other(side)));
+  }
+
+  RepairStore repairs(ConnectMirror link) throws InterruptedException {
+    return new RepairStore(
+        site(link, link.from()),
+        site(link, link.to()),
+        this,
+        new LinkId(link.id(), link.baseRevision()));
   }
 
   EtcdConnection etcd(Side side) {

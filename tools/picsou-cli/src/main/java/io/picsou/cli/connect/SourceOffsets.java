@@ -6,6 +6,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The source offsets of a link's connectors, in the form that docs/reference/records.md describes.
@@ -52,6 +53,26 @@ final class SourceOffsets {
 
   static Map<String, Object> partition(String log, int replica) {
     return Map.of("rsm", replica == 0 ? log : log + "/" + replica);
+  }
+
+  /** Returns the offset of an etcd source at an entry whose revision is known. */
+  static Map<String, Object> at(long sequence, long revision) {
+    return sequence < RENUMBERED
+        ? ofReceiver(sequence)
+        : Map.of(SEQUENCE, sequence, SHIFT, sequence - revision);
+  }
+
+  /**
+   * Returns the latest revision that an etcd source's offsets or a received entry are known to
+   * have.
+   */
+  static long lastRevision(
+      Collection<Map<String, Object>> stored, long received, long baseRevision) {
+    return Stream.concat(
+            stored.stream(), Stream.of(ofReceiver(received < RENUMBERED ? received : 0)))
+        .max(Comparator.comparingLong(SourceOffsets::sequence))
+        .map(each -> revision(each, baseRevision))
+        .orElseThrow();
   }
 
   /** Returns the offset of a receiver that has all entries up to a sequence number. */

@@ -23,6 +23,8 @@ import picocli.CommandLine.Option;
       "If the connectors exist, it applies the settings of the file, and starts those that are"
           + " stopped or have failed. That includes a change of the members of either side, which"
           + " needs no new copy.",
+      "If Kafka or Connect has lost records, topics, offsets or connectors, it resumes from the"
+          + " checkpoint of TO.",
       "It changes nothing if TO has writes that FROM never had, unless --replace allows that."
     })
 final class StartCommand implements Callable<Integer> {

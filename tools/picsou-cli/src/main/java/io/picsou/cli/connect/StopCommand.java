@@ -1,15 +1,19 @@
 package io.picsou.cli.connect;
 
 import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.pair.Pair;
 import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.process.ProgressOutput;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.failover.RepairStore;
+import io.picsou.runner.InvalidConfigurationException;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import org.apache.kafka.common.config.ConfigException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
@@ -51,6 +55,11 @@ final class StopCommand implements Callable<Integer> {
           each.stop(session.reconciler(each.direction()));
         }
       }
+      for (PairConnectors each : own) {
+        if (remove && each.found().containsKey(ConnectorRole.ETCD_SINK)) {
+          recordRemoval(session, each);
+        }
+      }
       if (!problems.isEmpty()) {
         throw RsmException.fatal(
             "%s%nRepeat this command when all workers answer."
@@ -59,6 +68,23 @@ final class StopCommand implements Callable<Integer> {
       session.say(own.isEmpty() ? "There is nothing to stop." : "Nothing is copied any more.");
     }
     return ExitCode.OK;
+  }
+
+  /**
+   * Without this record, the next start takes the connectors for lost, and continues their link.
+   */
+  private static void recordRemoval(PairSession session, PairConnectors receiving)
+      throws InterruptedException {
+    ConnectMirror direction = receiving.direction();
+    ConnectMirror named =
+        direction.withLog(direction.from(), receiving.setting(ConnectorRole.ETCD_SINK, "rsm.id"));
+    try {
+      RepairStore.recordRemoval(session.site(named, named.to()), receiving.link());
+    } catch (RsmException | InvalidConfigurationException | ConfigException e) {
+      session.say(
+          "warning: The next start may resume from the checkpoint of %s, unless you add --replace: %s"
+              .formatted(direction.to().name(), e.getMessage()));
+    }
   }
 
   /** The connectors of one direction, the receiving side first. Refuses those of another pair. */

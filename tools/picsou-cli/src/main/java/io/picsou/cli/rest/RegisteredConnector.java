@@ -86,4 +86,20 @@ public record RegisteredConnector(
         .distinct()
         .toList();
   }
+
+  /** Whether a source task has failed because its topic or partition does not exist. */
+  public boolean lacksPartition() {
+    return hasFailure(StackTraces.MISSING_PARTITION) || hasFailure("has no such partition");
+  }
+
+  /**
+   * Whether a sink task has failed at a gap in its partition, as those of releases up to 1.3.0 do.
+   */
+  public boolean lacksEntries() {
+    return hasFailure("entries are missing in the topic") || hasFailure("are no longer in topic");
+  }
+
+  private boolean hasFailure(String text) {
+    return failures().stream().anyMatch(each -> each.contains(text));
+  }
 }

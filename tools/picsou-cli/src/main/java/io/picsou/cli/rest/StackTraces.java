@@ -24,7 +24,7 @@ final class StackTraces {
 
   private static final String PRODUCER = "org.apache.kafka.clients.producer.KafkaProducer";
   private static final String AWAITING_METADATA = "KafkaProducer.waitOnMetadata";
-  private static final String MISSING_PARTITION =
+  static final String MISSING_PARTITION =
       "its topic does not exist, or has too few partitions. The worker's log names the topic."
           + " Create it with one partition for each replica, then restart the task";
   private static final String REJECTED_BATCH =

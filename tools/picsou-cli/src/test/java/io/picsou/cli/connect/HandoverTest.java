@@ -396,15 +396,19 @@ class HandoverTest {
     model.setCut(true);
     model.write();
 
-    assertThat(reconciler.run(new Goal.Delivered(delivered, TIMEOUT), model))
+    assertThat(reconciler.run(new Goal.Delivered(delivered, TIMEOUT, TIMEOUT), model))
         .isEqualTo(Action.REACHED);
-    assertThat(reconciler.run(new Goal.Delivered(delivered + 1, TIMEOUT), model).reason())
+    assertThat(reconciler.run(new Goal.Delivered(delivered + 1, TIMEOUT, TIMEOUT), model).reason())
         .contains("has delivered no entry");
 
     model.setCut(false);
     model.kill("b0:1");
-    assertThat(reconciler.run(new Goal.Delivered(model.head(), TIMEOUT), model))
-        .as("with a checkpoint that lags")
+    assertThat(reconciler.run(new Goal.Delivered(model.head(), TIMEOUT, TIMEOUT), model).reason())
+        .as("received, but not applied")
+        .contains("has delivered no entry");
+    model.useOldPlugins();
+    assertThat(reconciler.run(new Goal.Delivered(model.head(), TIMEOUT, TIMEOUT), model))
+        .as("with a checkpoint that lags, and a sink that cannot be asked")
         .isEqualTo(Action.REACHED);
   }
 

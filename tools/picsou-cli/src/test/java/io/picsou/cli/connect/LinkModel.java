@@ -38,7 +38,7 @@ import java.util.stream.IntStream;
 
 /**
  * The workers, topics and clusters of one link from a to b, without threads or sockets. An entry is
- * its sequence number. Whatever would fail a real task or lose an entry fails an assertion. The
+ * its sequence number. An assertion fails if a real task would fail, or if an entry is lost. The
  * sink works only while the command sleeps, or in {@link #settle}, so a drain that ends early is
  * noticed.
  */
@@ -55,6 +55,9 @@ final class LinkModel implements Standby {
   private final List<String> output = new ArrayList<>();
   private Predicate<Map<String, String>> failsSink = sink -> false;
   private boolean isCut;
+
+  /** The topics that have lost records, and so may have gaps. */
+  private final Set<String> damaged = new TreeSet<>();
 
   /** The last state of each instance whose worker is lost. It creates no tasks. */
   private final Map<ConnectorRole, String> orphans = new EnumMap<>(ConnectorRole.class);
@@ -152,6 +155,24 @@ final class LinkModel implements Standby {
 
   void expireReceived() {
     topics.get(topic(ETCD_SINK)).forEach(Set::clear);
+  }
+
+  /** All partitions of a source's topic lose the entries after one. */
+  void loseEntriesAfter(ConnectorRole source, long entry) {
+    damaged.add(topic(source));
+    topics
+        .getOrDefault(topic(source), List.of())
+        .forEach(each -> each.tailSet(entry, false).clear());
+  }
+
+  void loseOffsets(ConnectorRole source) {
+    running.remove(source);
+    offsets.get(source).clear();
+  }
+
+  void loseConnector(ConnectorRole role) {
+    loseOffsets(role);
+    deleted.add(role);
   }
 
   void useOldPlugins() {
@@ -433,6 +454,10 @@ final class LinkModel implements Standby {
           settings.put(role, JSON.convertValue(body, new TypeReference<Map<String, String>>() {}));
       case "offsets" -> {
         assertThat(running).as("offsets change only while stopped").doesNotContain(role);
+        if (body == null) {
+          offsets.get(role).clear();
+          return;
+        }
         for (JsonNode each : body.path("offsets")) {
           JsonNode offset = each.path("offset");
           offsets
@@ -503,7 +528,7 @@ final class LinkModel implements Standby {
     }
     TreeSet<Long> partition = partitions.get(replica);
     long expected = (partition.isEmpty() ? checkpoint : partition.last()) + 1;
-    if (entry > expected) {
+    if (entry > expected && !damaged.contains(topic(source))) {
       throw new AssertionError(topic(source) + " lacks the entries before " + entry);
     }
     partition.add(entry);

@@ -1,9 +1,12 @@
 package io.picsou.cli.connect.planner;
 
+import static io.picsou.cli.connect.pair.ConnectorRole.ETCD_SINK;
 import static io.picsou.cli.connect.pair.ConnectorRole.ETCD_SOURCE;
 import static io.picsou.cli.connect.pair.ConnectorRole.PICSOU_SOURCE;
+import static io.picsou.cli.connect.planner.Action.Operation.CHECK_CAN_REPORT;
 import static io.picsou.cli.connect.planner.Action.Operation.COMMIT_OFFSETS;
 import static io.picsou.cli.connect.planner.Action.Operation.READ_OFFSETS;
+import static io.picsou.cli.connect.planner.Action.Operation.REQUEST_REPORTS;
 
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.planner.Action.Call;
@@ -63,6 +66,13 @@ public final class ConnectorPlanner {
   private Optional<Action> plan(Goal goal) {
     if (goal instanceof Goal.Restored) {
       return pending(goal, Lifecycle::restore).findFirst();
+    } else if (goal instanceof Goal.Listed) {
+      return requireAll(goal)
+          .map(
+              failure ->
+                  journal.hasLasted(state.changeTimeout())
+                      ? failure
+                      : new Wait("the workers to list the connectors"));
     } else if (goal instanceof Goal.Stopped) {
       return pending(goal, Lifecycle::stop).findFirst();
     } else if (goal instanceof Goal.Removed) {
@@ -145,17 +155,34 @@ public final class ConnectorPlanner {
   }
 
   private Optional<Action> awaitDelivery(Goal.Delivered goal) {
-    if (state.received() >= goal.sequence()) {
+    if (state.checkpoint() >= goal.sequence()) {
       return Optional.empty();
     }
-    if (journal.isIdleFor(goal.timeout()) && journal.has(READ_OFFSETS, PICSOU_SOURCE)) {
+    if (!journal.has(CHECK_CAN_REPORT, ETCD_SINK)) {
+      return Optional.of(
+          new Call(CHECK_CAN_REPORT, ETCD_SINK, state.connectors().get(ETCD_SINK).settings()));
+    }
+    boolean canReport = journal.confirms(CHECK_CAN_REPORT, ETCD_SINK);
+    if (!canReport && state.received() >= goal.sequence()) {
+      return Optional.empty();
+    }
+    Duration timeout = canReport ? goal.stallTimeout() : goal.timeout();
+    if (journal.isIdleFor(timeout)
+        && (canReport ? journal.hasLasted(PROBATION) : journal.has(READ_OFFSETS, PICSOU_SOURCE))) {
       return Optional.of(
           Result.failed(
               ("The link has delivered no entry for %d s. See picsou status. If a worker has"
                       + " just returned from a crash, picsou connect stop and start give it tasks.")
-                  .formatted(goal.timeout().toSeconds())));
+                  .formatted(timeout.toSeconds())));
     }
-    return Optional.of(
-        new Lifecycle(PICSOU_SOURCE, state, journal).pollOffsets("the link to deliver an entry"));
+    String subject = "the link to deliver an entry";
+    if (!canReport) {
+      return Optional.of(new Lifecycle(PICSOU_SOURCE, state, journal).pollOffsets(subject));
+    }
+    // A sink defers entries without changes until it is asked for a report.
+    boolean hasAsked =
+        journal.has(REQUEST_REPORTS, ETCD_SINK)
+            && !journal.after(REQUEST_REPORTS, ETCD_SINK).hasLasted(STATUS_DELAY);
+    return Optional.of(hasAsked ? new Wait(subject) : new Call(REQUEST_REPORTS, ETCD_SINK));
   }
 }

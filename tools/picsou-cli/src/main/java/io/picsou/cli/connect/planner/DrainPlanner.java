@@ -146,6 +146,7 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
     }
     boolean isBroken =
         hasFailed()
+            || hasHole()
             || (state.reports().isEmpty() && !sink().settings().equals(goal.sinkSettings()));
     return journal.isIdleFor(isBroken ? ConnectorPlanner.PROBATION : recoveryTimeout())
         ? repair()
@@ -198,7 +199,7 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
     Duration timeout = unapplied() > 0 || isSilent() ? timeout() : recoveryTimeout();
     return journal
             .after(RESUME, ETCD_SINK)
-            .isIdleFor(hasFailed() ? ConnectorPlanner.PROBATION : timeout)
+            .isIdleFor(hasFailed() || hasHole() ? ConnectorPlanner.PROBATION : timeout)
         ? Optional.empty()
         : Optional.of(waiting());
   }
@@ -206,6 +207,11 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
   private Optional<Action> giveUp() {
     String cause =
         sink().failures().isEmpty() ? "See picsou status." : String.join(" ", sink().failures());
+    if (hasHole() && sink().failures().isEmpty()) {
+      cause =
+          "Its topic has lost entry %d, which only the primary can supply again."
+              .formatted(state.checkpoint() + 1);
+    }
     if (unapplied() > 0) {
       return Optional.of(
           Result.failed(
@@ -231,6 +237,11 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
       reason += ". That takes the JMX metric records-lag of the workers' consumers";
     }
     return Optional.of(unverified(reason));
+  }
+
+  /** Whether the tasks have read all partitions, and still lack an entry. */
+  private boolean hasHole() {
+    return unfinished().isEmpty() && unapplied() > 0;
   }
 
   /** Whether no task has finished a partition, although the plugins can report. */

@@ -14,6 +14,9 @@ public sealed interface Goal {
   /** No connector is missing for which an interrupted command has left a backup. */
   record Restored(List<ConnectorRole> roles) implements Goal {}
 
+  /** The workers list the connectors, which were just registered. */
+  record Listed(List<ConnectorRole> roles) implements Goal {}
+
   /** The connectors have no tasks. They are stopped in this order, and keep their offsets. */
   record Stopped(List<ConnectorRole> roles) implements Goal {}
 
@@ -59,11 +62,16 @@ public sealed interface Goal {
     }
   }
 
-  /** The standby's side has received an entry, with no pause longer than the timeout. */
-  record Delivered(long sequence, Duration timeout) implements Goal {
+  /**
+   * The standby has applied an entry, with no pause longer than the timeout. If its sink cannot
+   * report, it is enough that the entry was received, because such a sink fails at a gap.
+   *
+   * @param stallTimeout replaces the timeout if the sink can report
+   */
+  record Delivered(long sequence, Duration timeout, Duration stallTimeout) implements Goal {
     @Override
     public List<ConnectorRole> roles() {
-      return List.of(ConnectorRole.PICSOU_SOURCE);
+      return List.of(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SINK);
     }
   }
 

@@ -6,7 +6,6 @@ import io.picsou.rsm.etcd.internal.planner.Differences;
 import io.picsou.rsm.etcd.internal.planner.Observation;
 import io.picsou.rsm.etcd.internal.planner.Plan;
 import io.picsou.rsm.etcd.internal.planner.Planner;
-import io.picsou.rsm.etcd.internal.planner.Refusal;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
@@ -15,7 +14,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 
 /**
  * Fulfills requests: it observes two sites, asks the {@link Planner}, and runs the steps in an
@@ -123,6 +121,9 @@ public final class Executor {
         }
       }
       return Outcome.DONE;
+    } catch (RepairNeededException e) {
+      context.operator().say(e.getMessage());
+      return Outcome.STALE;
     } catch (OwnershipLostException e) {
       context.operator().say("This command has lost its lock, so it checks the clusters again.");
       return Outcome.STALE;
@@ -142,12 +143,7 @@ public final class Executor {
   private void checkHistory(List<Step> steps) throws InterruptedException {
     if (steps.contains(new Step.ResumeConnectors())
         && !steps.contains(new Step.CreateConnectors())) {
-      Optional<String> problem =
-          new StandbyHistory(source(), target(), context.operator())
-              .findDivergence(/* comparesKeys= */ true);
-      if (problem.isPresent()) {
-        throw new RefusedException(Refusal.SOURCE_OUTDATED, problem.get());
-      }
+      new StandbyHistory(source(), target(), context.operator()).require(0);
     }
   }
 

@@ -51,6 +51,22 @@ public interface Replication {
     boolean canReplayAfter(long revision) throws InterruptedException;
   }
 
+  /** What the repair of a link needs of both etcd clusters. */
+  interface Repairs {
+    /** Returns the primary's revision at the standby's checkpoint, or 0 if it is unknown. */
+    long checkpointRevision() throws InterruptedException;
+
+    /** Throws unless the primary has the standby's history, and a revision that a topic has had. */
+    void requireHistory(long inTransit) throws InterruptedException;
+
+    /**
+     * Whether the link was last repaired at this checkpoint, and so has delivered nothing since.
+     */
+    boolean wasRepairedAt(long checkpoint) throws InterruptedException;
+
+    void recordRepair(long checkpoint) throws InterruptedException;
+  }
+
   /** The exclusive right to change a pair's connectors, which ends if a command is suspended. */
   interface Lock {
     /** Throws if the right has ended. The executor then plans the request again. */

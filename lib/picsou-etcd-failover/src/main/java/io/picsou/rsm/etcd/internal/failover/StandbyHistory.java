@@ -5,6 +5,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
+import io.picsou.rsm.etcd.internal.planner.Refusal;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.internal.timeline.AppliedHistory;
@@ -41,6 +42,24 @@ public record StandbyHistory(Site primary, Site standby, Operator operator) {
           throw e;
         }
       }
+    }
+  }
+
+  /**
+   * Throws a {@link RefusedException} if the primary has another history.
+   *
+   * @param inTransit a revision of the primary that a topic is known to have had, or 0
+   */
+  void require(long inTransit) throws InterruptedException {
+    Optional<String> problem =
+        inTransit > 0 && inTransit > RoleStore.header(primary).getRevision()
+            ? Optional.of(
+                explain(
+                    "%s has lost revision %d, which was on its way to %s"
+                        .formatted(primary.name(), inTransit, standby.name())))
+            : findDivergence(/* comparesKeys= */ true);
+    if (problem.isPresent()) {
+      throw new RefusedException(Refusal.SOURCE_OUTDATED, problem.get());
     }
   }
 

@@ -180,6 +180,14 @@ public record ClusterState(
     return checkpoint != null && checkpoint.key().equals(checkpointKey);
   }
 
+  /** Returns the link of the checkpoint, with its base revision as far as that is recorded. */
+  public LinkId recordedLink() {
+    LinkId link = hasOwnCheckpoint() ? checkpoint.link() : LinkId.UNKNOWN;
+    return link.isKnown() && link.text().equals(upstream().link())
+        ? new LinkId(link.text(), upstream().baseRevision())
+        : link;
+  }
+
   /** Returns whether the data of this cluster has come through the link with the given ID. */
   boolean wasFilledBy(String link) {
     if (checkpoint != null) {

@@ -13,6 +13,8 @@ package io.picsou.rsm.etcd.internal.planner;
  * @param backlog what the topics hold. It is observed only for a promotion without the source
  * @param problem the message that explains {@code UNREACHABLE} or {@code FOREIGN}, and otherwise
  *     empty
+ * @param restorable whether some are missing, and can be registered again for the link of the
+ *     target's checkpoint
  */
 public record Connectors(
     Presence atSource,
@@ -21,7 +23,19 @@ public record Connectors(
     long baseRevision,
     boolean replacing,
     Backlog backlog,
-    String problem) {
+    String problem,
+    boolean restorable) {
+  /** Creates an observation of connectors that cannot be restored. */
+  public Connectors(
+      Presence atSource,
+      Presence atTarget,
+      String link,
+      long baseRevision,
+      boolean replacing,
+      Backlog backlog,
+      String problem) {
+    this(atSource, atTarget, link, baseRevision, replacing, backlog, problem, false);
+  }
 
   /**
    * What is known about the topics of a link.
@@ -54,7 +68,13 @@ public record Connectors(
   }
 
   public Connectors withBacklog(Backlog known) {
-    return new Connectors(atSource, atTarget, link, baseRevision, replacing, known, problem);
+    return new Connectors(
+        atSource, atTarget, link, baseRevision, replacing, known, problem, restorable);
+  }
+
+  public Connectors asRestorable() {
+    return new Connectors(
+        atSource, atTarget, link, baseRevision, replacing, backlog, problem, true);
   }
 
   public boolean areManaged() {

@@ -157,7 +157,7 @@ final class ReplicationPlanner {
         && request.trigger() != Trigger.NEW_COPY
         && !sourceWasRestored()
         && !sourceIsOutdated()
-        && (!connectors.areManaged() || connectorsMatchCheckpoint());
+        && (!connectors.areManaged() || connectors.restorable() || connectorsMatchCheckpoint());
   }
 
   /**
@@ -186,7 +186,10 @@ final class ReplicationPlanner {
       steps.add(new Step.Validate(Side.SOURCE));
     }
     recordSource(steps);
-    RoleRecord standby = standbyRecord(connectors.link(), connectors.baseRevision());
+    RoleRecord standby =
+        connectors.restorable()
+            ? standbyRecord(target.recordedLink().text(), target.recordedLink().baseRevision())
+            : standbyRecord(connectors.link(), connectors.baseRevision());
     if (source.access() == Access.HIDDEN && target.record() != null) {
       // A user with more permissions may have recorded what this one cannot see.
       standby = withDiscarded(target.record(), target.ancestry());

@@ -50,7 +50,10 @@ public sealed interface Step {
    */
   record Seed(RoleRecord record, Baseline baseline, boolean consented) implements Step {}
 
-  /** Updates the connectors' configuration, and starts those that are stopped or have failed. */
+  /**
+   * Registers missing connectors again, updates the others, and starts those that are stopped or
+   * have failed.
+   */
   record ResumeConnectors() implements Step {}
 
   /** Waits until the target has everything that the source had when this step began. */

@@ -208,7 +208,7 @@ final class ModelCommand {
     require(
         link.id().equals(target().checkpoint.link()), "a link resumes from another's checkpoint");
     require(!source().restored, "connectors are resumed although their source was restored");
-    pair.links[from] = link.running(true);
+    pair.links[from] = new Link(link.id(), true, true, true, link.received());
   }
 
   private void drain() {

@@ -287,7 +287,18 @@ final class ModelPair {
                 0,
                 true,
                 false);
-    return new Connectors(presence(from, link.atSource()), atTarget, id, 0, false, backlog, "");
+    Connectors found =
+        new Connectors(presence(from, link.atSource()), atTarget, id, 0, false, backlog, "");
+    ModelCluster target = sides[1 - from];
+    // The model keeps the ID of a link whose connectors are lost, and forgets that of a removed
+    // one.
+    boolean restorable =
+        !found.areComplete()
+            && sides[from].knowsLog
+            && target.checkpoint != null
+            && recordedLink(target).isKnown()
+            && recordedLink(target).text().equals(link.id());
+    return restorable ? found.asRestorable() : found;
   }
 
   private Presence presence(int side, boolean registered) {

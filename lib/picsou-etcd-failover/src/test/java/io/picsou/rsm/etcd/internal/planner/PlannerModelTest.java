@@ -170,6 +170,15 @@ class PlannerModelTest {
     event(node, "connectors stop", pair -> pair.links[side] = pair.links[side].running(false));
     event(node, "connectors are removed", pair -> pair.links[side] = Link.NONE);
     if (node.pair().links[side].running()) {
+      Link link = node.pair().links[side];
+      event(
+          node,
+          "Kafka is rebuilt at " + name,
+          pair -> pair.links[side] = new Link(link.id(), false, true, false, link.received()));
+      event(
+          node,
+          "Kafka is rebuilt at the standby of " + name,
+          pair -> pair.links[side] = new Link(link.id(), true, false, false, null));
       event(node, "entries of " + name + " are received", pair -> pair.receive(side));
       event(node, "entries of " + name + " are applied", pair -> pair.applyReceived(side));
       if (cluster.up && node.pair().workersUp()) {

@@ -1,0 +1,91 @@
+package io.picsou.rsm.etcd.internal.failover;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.TxnRequest;
+import io.picsou.rsm.etcd.internal.planner.ClusterState;
+import io.picsou.rsm.etcd.internal.records.LinkId;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.snapshot.LogOwner;
+import io.picsou.rsm.etcd.internal.timeline.AppliedHistory;
+import io.picsou.rsm.etcd.keys.KeyText;
+
+/**
+ * Reads from both clusters whether a link can be repaired, and records repairs in the standby. The
+ * stored form is {@code v1 LINK CHECKPOINT}, or {@code v1 LINK removed} once an operator has
+ * removed the connectors.
+ */
+public record RepairStore(Site primary, Site standby, Operator operator, LinkId link)
+    implements Replication.Repairs {
+  private static final String REMOVED = "removed";
+
+  /**
+   * Whether new connectors may continue the link. They may not if an operator or another log has
+   * ended it.
+   */
+  public boolean isRestorable() throws InterruptedException {
+    SinkKeys keys = standby.sinkKeys();
+    LogOwner owner = LogOwner.of(read(primary, keys.owner()), read(primary, keys.sourceName()));
+    return owner != null && owner.baseRevision() == link.baseRevision() && !has(REMOVED);
+  }
+
+  /**
+   * Records that the connectors are missing on purpose, so that the next start makes a new copy.
+   */
+  public static void recordRemoval(Site standby, String link) throws InterruptedException {
+    write(standby, value(link, REMOVED));
+  }
+
+  @Override
+  public long checkpointRevision() throws InterruptedException {
+    ClusterState state = new RoleStore(standby).read(primary).state();
+    if (!state.hasOwnCheckpoint()) {
+      return 0;
+    }
+    AppliedHistory history =
+        AppliedHistory.read(standby.etcd(), standby.sinkKeys(), state.checkpoint().writtenAt(), 0);
+    return history == null ? state.checkpoint().revision() : history.revision();
+  }
+
+  @Override
+  public void requireHistory(long inTransit) throws InterruptedException {
+    new StandbyHistory(primary, standby, operator).require(inTransit);
+  }
+
+  @Override
+  public boolean wasRepairedAt(long checkpoint) throws InterruptedException {
+    return has(Long.toString(checkpoint));
+  }
+
+  @Override
+  public void recordRepair(long checkpoint) throws InterruptedException {
+    write(standby, value(link.text(), Long.toString(checkpoint)));
+  }
+
+  private boolean has(String state) throws InterruptedException {
+    return read(standby, standby.sinkKeys().repair()).getValue().equals(value(link.text(), state));
+  }
+
+  /**
+   * A cluster without a checkpoint is left alone: it may be empty, or another one than the link's.
+   */
+  private static void write(Site standby, ByteString value) throws InterruptedException {
+    standby
+        .etcd()
+        .call(
+            "recording the state of the link",
+            TxnRequest.newBuilder()
+                .addCompare(Requests.exists(standby.checkpointKey()))
+                .addSuccess(Requests.put(standby.sinkKeys().repair(), value))
+                .build());
+  }
+
+  private static ByteString value(String link, String state) {
+    return ByteString.copyFromUtf8("v1 " + link + " " + state);
+  }
+
+  private static KeyValue read(Site site, ByteString key) throws InterruptedException {
+    return site.etcd().get("reading " + KeyText.of(key), key, 0);
+  }
+}
