@@ -92,6 +92,11 @@ final class DamageMonitor {
     }
   }
 
+  /** Gives restarted tasks the whole {@link #stallTimeout}. */
+  void onRestart() {
+    progressedAt = time.now();
+  }
+
   void report(Damage damage) {
     found = damage;
   }

@@ -87,7 +87,10 @@ record LinkRepair(
         .anyMatch(
             each ->
                 each.getValue().lacksEntries()
-                    || (each.getValue().lacksPartition() && !link.hasNamedTopic(each.getKey())));
+                    || (!link.hasNamedTopic(each.getKey())
+                        && (each.getKey().isSource()
+                            ? each.getValue().lacksPartition()
+                            : each.getValue().lacksZstd())));
   }
 
   /**
@@ -184,7 +187,8 @@ record LinkRepair(
             standby);
     RegisteredConnector drained = workers.find(update.link()).get(ETCD_SINK);
     if (result.verdict() == Verdict.FAILED
-        && (drained == null || !(drained.failures().isEmpty() || drained.lacksEntries()))) {
+        && (drained == null
+            || !(drained.failures().isEmpty() || drained.lacksEntries() || drained.lacksZstd()))) {
       repairs.requireHistory(0);
       throw RsmException.fatal(
           "%s%nThe link keeps its topics. Fix that, then repeat this command."

@@ -99,6 +99,11 @@ public record RegisteredConnector(
     return hasFailure("entries are missing in the topic") || hasFailure("are no longer in topic");
   }
 
+  /** Whether a task has failed because its worker cannot load zstd. */
+  public boolean lacksZstd() {
+    return hasFailure(StackTraces.MISSING_ZSTD);
+  }
+
   private boolean hasFailure(String text) {
     return failures().stream().anyMatch(each -> each.contains(text));
   }

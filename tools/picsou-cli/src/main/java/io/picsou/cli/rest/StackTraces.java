@@ -32,6 +32,10 @@ final class StackTraces {
           + " lower producer.override.batch.size below it, then"
           + " restart the task";
 
+  static final String MISSING_ZSTD =
+      "its topic needs zstd-jni, which the worker cannot load. Restart the worker with"
+          + " java.io.tmpdir set to a writable directory that is not mounted noexec";
+
   private StackTraces() {}
 
   /** The outermost message, which names the entry, and the innermost, which has the reason. */
@@ -61,8 +65,7 @@ final class StackTraces {
   private static String advice(String message, String trace) {
     if (trace.contains("com.github.luben.zstd")
         && trace.matches("(?s).*(UnsatisfiedLink|NoClassDefFound|ExceptionInInitializer)Error.*")) {
-      return "; its topic needs zstd-jni, which the worker cannot load. Restart the worker with"
-          + " java.io.tmpdir set to a writable directory that is not mounted noexec";
+      return "; " + MISSING_ZSTD;
     }
     return message.contains(WRONG_CONVERTER) ? "; set value.converter to ByteArrayConverter" : "";
   }

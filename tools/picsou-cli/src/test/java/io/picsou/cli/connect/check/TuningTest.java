@@ -191,4 +191,14 @@ class TuningTest {
             .toString();
     assertThat(findings.contains("can lose acknowledged entries")).isEqualTo(warns);
   }
+
+  @Test
+  void aWorkerThatHasLostZstdIsRecognized() throws InterruptedException {
+    RegisteredConnector failed =
+        register(
+            settings(LINK, ETCD_SOURCE),
+            "java.lang.NoClassDefFoundError: Could not initialize class com.github.luben.zstd.ZstdOutputStreamNoFinalizer");
+    assertThat(failed.lacksZstd()).isTrue();
+    assertThat(settings(LINK, ETCD_SOURCE)).doesNotContainKey(COMPRESSION);
+  }
 }
