@@ -118,8 +118,16 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   void refreshTarget() throws InterruptedException {}
 
   /** Returns whether the task may still find its next entry at an earlier offset. */
-  final boolean isLookingBack() {
+  private boolean isLookingBack() {
     return cursor != null && cursor.next() <= consumer.highest() && cursor.gap().isEmpty();
+  }
+
+  /**
+   * Returns whether the task will still apply records that it has passed, such as a snapshot after
+   * a gap.
+   */
+  final boolean hasPassedRecords() {
+    return isLookingBack() || (cursor != null && !cursor.snapshots().isEmpty());
   }
 
   /** Called after each batch that the task has processed without a failure. */

@@ -99,7 +99,7 @@ public final class EtcdSinkTask extends ApplierSinkTask {
     if (drain.isAlert()) {
       context.timeout(PeriodicRequest.FAST_PERIOD.toMillis());
     }
-    if (request.isEmpty() || isDrained || isLookingBack()) {
+    if (request.isEmpty() || isDrained || hasPassedRecords()) {
       return;
     }
     flushTarget();

@@ -324,6 +324,19 @@ class DamagedPartitionTest {
   }
 
   @Test
+  void aDrainWaitsForTheSnapshotAfterAHole() {
+    Replica replica = add(false, 3);
+    replica.write(1, 9);
+    replica.write(11, SNAPSHOT_INTERVAL);
+    work(40);
+    assertThat(applied).isEqualTo(9);
+    assertThat(((Applier) replica.task).hasPassedRecords()).isTrue();
+
+    workUntil(SNAPSHOT_INTERVAL);
+    assertThat(((Applier) replica.task).hasPassedRecords()).isFalse();
+  }
+
+  @Test
   void aStrategyThatCannotReportAGapFailsAtIt() {
     Replica replica = add(true, 1);
     replica.settings.put("picsou.strategy", "ost");

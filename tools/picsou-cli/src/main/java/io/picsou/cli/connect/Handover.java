@@ -107,6 +107,10 @@ record Handover(
     long checkpoint = standby.checkpoint();
     Optional<Map<String, Object>> offset =
         SourceOffsets.ofEtcdSource(checkpoint, workers.offsets(link, ConnectorRole.ETCD_SOURCE));
+    if (offset.isEmpty() && isUnfinished(link, found)) {
+      throw new RepairNeededException(
+          "The offsets at %s do not fit the checkpoint.".formatted(link.from().name()));
+    }
     if (offset.isEmpty()) {
       throw failure(
           link,

@@ -25,7 +25,7 @@ import java.util.Optional;
  *
  * <p>Normally a {@link Handover} follows. But a cut line looks like a loss in the primary's topic,
  * and that topic may have revisions that the primary has compacted. So in these cases the link
- * keeps its topics, and only the receivers go back to the checkpoint:
+ * keeps its topics, and its sources go back to the checkpoint where they can:
  *
  * <ul>
  *   <li>The primary cannot replay the revisions. A snapshot is appended, in case the topic lacks
@@ -45,8 +45,8 @@ record LinkRepair(
     Replication.Repairs repairs,
     Duration timeout) {
   /**
-   * The topic may be gone, and the primary has its entries anyway, so the drain does not wait for
-   * long.
+   * The topic may be gone, so the drain waits longer only if the link must leave unread entries
+   * behind.
    */
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
 
@@ -118,16 +118,27 @@ record LinkRepair(
     ConnectMirror link = update.link();
     workers.say("Repairing the link from the checkpoint of %s.".formatted(link.to().name()));
     try {
-      boolean isDrained = Handover.isUnfinished(link, found) || drain(found.get(ETCD_SINK));
+      boolean needsHandover = update.needsHandover() || damage == Damage.UNUSABLE_TOPICS;
+      boolean isDrained =
+          Handover.isUnfinished(link, found) || drain(found.get(ETCD_SINK), DRAIN_TIMEOUT);
       long received = Math.max(reconciler.received(), workers.lastSequence(link, PICSOU_SOURCE));
+      isDrained |= received <= standby.checkpoint();
+      if (!isDrained
+          && needsHandover
+          && (found.get(PICSOU_SOURCE).lacksPartition() || !drain(found.get(ETCD_SINK), timeout))) {
+        workers.say(
+            "warning: The sink cannot read entries %d to %d from the topic %s. %s sends its own history instead."
+                .formatted(
+                    standby.checkpoint() + 1,
+                    received,
+                    found.get(ETCD_SINK).setting("topics"),
+                    link.from().name()));
+      }
       reconciler.require(new Goal.Stopped(ConnectorRole.STOP_ORDER));
       List<Map<String, Object>> stored = workers.offsets(link, ETCD_SOURCE);
       repairs.requireHistory(SourceOffsets.lastRevision(stored, received, link.baseRevision()));
       long checkpoint = standby.checkpoint();
-      resumeAt(
-          new Handover.Start(checkpoint, sourceOffset(checkpoint, stored)),
-          damage,
-          isDrained || received <= checkpoint);
+      resumeAt(new Handover.Start(checkpoint, sourceOffset(checkpoint, stored)), damage, isDrained);
       repairs.recordRepair(checkpoint);
       return checkpoint;
     } catch (RsmException e) {
@@ -145,11 +156,13 @@ record LinkRepair(
       // Earlier offsets only repeat records. If the workers forbid these requests, the link can
       // still continue.
       workers.moveReplicas(link, PICSOU_SOURCE, SourceOffsets.ofReceiver(start.checkpoint()));
+      if (canReplay) {
+        workers.moveReplicas(link, ETCD_SOURCE, start.sourceOffset());
+      }
       if (isRepeated || !canReplay || !isDrained) {
         keepTopics(isRepeated);
         return;
       }
-      workers.moveReplicas(link, ETCD_SOURCE, start.sourceOffset());
     }
     if (!canReplay) {
       workers.say(
@@ -175,12 +188,12 @@ record LinkRepair(
   }
 
   /** Returns whether the sink has applied all that its topic can supply. */
-  private boolean drain(RegisteredConnector sink) throws InterruptedException {
+  private boolean drain(RegisteredConnector sink, Duration limit) throws InterruptedException {
     Map<String, String> settings = Handover.settingsForDrain(sink, update);
     reconciler.require(Goal.Running.of(ETCD_SINK, settings));
     Result result =
         reconciler.run(
-            new Goal.Drained(settings, sink.runsAllTasks(), 0, /* isFinal= */ true, DRAIN_TIMEOUT),
+            new Goal.Drained(settings, sink.runsAllTasks(), 0, /* isFinal= */ true, limit),
             standby);
     RegisteredConnector drained = workers.find(update.link()).get(ETCD_SINK);
     if (result.verdict() == Verdict.FAILED

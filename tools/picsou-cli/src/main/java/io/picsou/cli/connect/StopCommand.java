@@ -50,14 +50,10 @@ final class StopCommand implements Callable<Integer> {
       }
       for (PairConnectors each : own) {
         if (remove) {
+          recordRemoval(session, each);
           each.remove(session.reconciler(each.direction()));
         } else {
           each.stop(session.reconciler(each.direction()));
-        }
-      }
-      for (PairConnectors each : own) {
-        if (remove && each.found().containsKey(ConnectorRole.ETCD_SINK)) {
-          recordRemoval(session, each);
         }
       }
       if (!problems.isEmpty()) {
@@ -75,6 +71,9 @@ final class StopCommand implements Callable<Integer> {
    */
   private static void recordRemoval(PairSession session, PairConnectors receiving)
       throws InterruptedException {
+    if (!receiving.found().containsKey(ConnectorRole.ETCD_SINK) || receiving.link().isEmpty()) {
+      return;
+    }
     ConnectMirror direction = receiving.direction();
     ConnectMirror named =
         direction.withLog(direction.from(), receiving.setting(ConnectorRole.ETCD_SINK, "rsm.id"));

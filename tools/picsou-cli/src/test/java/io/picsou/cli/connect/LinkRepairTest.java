@@ -136,6 +136,17 @@ class LinkRepairTest {
   }
 
   @Test
+  void aLossDuringACutIsRepairedAtTheSameCheckpoint() throws InterruptedException {
+    begin();
+    model.setCut(true);
+    start();
+    model.loseEntriesAfter(ETCD_SOURCE, 0);
+    model.setCut(false);
+    start();
+    assertFollows();
+  }
+
+  @Test
   void aTopicThatHasCompactedRevisionsRefillsARebuiltKafka() throws InterruptedException {
     begin();
     clusters.compacted = Long.MAX_VALUE;

@@ -64,7 +64,8 @@ public sealed interface Goal {
 
   /**
    * The standby has applied an entry, with no pause longer than the timeout. If its sink cannot
-   * report, it is enough that the entry was received, because such a sink fails at a gap.
+   * report, it is enough that the entry was received, because the sink may defer an entry without
+   * changes.
    *
    * @param stallTimeout replaces the timeout if the sink can report
    */
