@@ -1,6 +1,6 @@
 # Targets for people and for continuous integration. `make test` is for every change, `make test-all` for releases.
 .NOTPARALLEL:
-.PHONY: test test-ci test-all check build dist format docs charts api install install-all images up down compose-check clean
+.PHONY: test test-ci test-all soak check build dist format docs charts api install install-all images up down compose-check clean
 
 MVN := mvn -B -ntp
 
@@ -18,15 +18,16 @@ test-ci:                 ## the slow tests that CI runs: Testcontainers, the upg
 	scripts/with-containers.sh scripts/run-tests.sh test-ci -Dgroups=ci $(SLOW)
 	scripts/with-containers.sh scripts/compose.sh check
 
-test-all: install-all check test  ## also all slow tests, with fresh seeds; needs root
-	scripts/with-containers.sh scripts/run-tests.sh test-slow -Dgroups='slow & !newer-etcd' $(SLOW) $(FRESH)
-	scripts/run-tests.sh test-newer-etcd -Dgroups=newer-etcd -Dpicsou.etcd="$$(scripts/install-newer-etcd.sh)"
-	scripts/with-containers.sh scripts/compose.sh check
+test-all: install-all check  ## the checks and all tests, with fixed seeds; needs root
+	scripts/with-containers.sh scripts/test-all.sh $(SLOW) $(SIZES) $(if $(SEED),$(call seeds,$(SEED)))
+
+soak: install            ## the random tests with fresh seeds, to search for new bugs
+	scripts/run-tests.sh soak -Dgroups=seeded $(SIZES) $(call seeds,$(or $(SEED),$(shell date +%s)))
 
 # ALGORAND=FOLDER adds the tests with real Algorand blocks, and SEED=NUMBER repeats the random tests of an earlier run.
 SLOW := -Psbom $(if $(ALGORAND),-Dpicsou.algorand='$(ALGORAND)')
-SEED := $(shell date +%s)
-FRESH := -Dpicsou.first=$(SEED) -Dpicsou.seed=$(SEED) -Dpicsou.rounds=5 -Dpicsou.histories=1000
+SIZES := -Dpicsou.rounds=5 -Dpicsou.histories=1000
+seeds = -Dpicsou.first=$(1) -Dpicsou.seed=$(1)
 
 build:                   ## jars and plugin archives, unpacked in build/plugins, without tests
 	$(MVN) -DskipTests package

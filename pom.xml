@@ -105,6 +105,7 @@
 
     <!-- A build runs the fast tests, unless its command line selects others. See the profiles. -->
     <excludedGroups>slow</excludedGroups>
+    <test.forks>2</test.forks>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 
     <!-- Options of test JVMs; modules may add to them. Most tests end before the optimizing JIT compiler pays off. -->
@@ -522,7 +523,7 @@
           <artifactId>maven-failsafe-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
-            <forkCount>2</forkCount>
+            <forkCount>${test.forks}</forkCount>
             <argLine>${test.jvm}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>

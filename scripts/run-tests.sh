@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # run-tests.sh NAME MAVEN_OPTION... runs `mvn verify`, and prints one line for each test class, the failures and a total.
-# Maven's whole output goes to target/NAME.log.
+# A failed test does not stop the run. Maven's whole output goes to target/NAME.log. JOBS=1 runs one test class at a time.
 set -euo pipefail
 unset CDPATH
 cd "$(dirname "$0")/.."
@@ -8,10 +8,11 @@ cd "$(dirname "$0")/.."
 
 log=target/$1.log
 shift
+jobs=${JOBS:-2}
 
-# Fails if no test has passed, because a selection that matches nothing is a mistake.
+# Fails if a test or its JVM has failed. It also fails if no test has passed, because a selection that matches nothing is a mistake.
 summarize() {
-  local line passed=0 failed=0 skipped=0 in_error=false
+  local line passed=0 failed=0 skipped=0 in_error=false has_error=false
   local counts='Tests run: ([0-9]+), Failures: ([0-9]+), Errors: ([0-9]+), Skipped: ([0-9]+)'
   while IFS= read -r line; do
     if [[ "$line" =~ $counts$ ]]; then
@@ -22,6 +23,7 @@ summarize() {
     fi
     # The message and the stack trace of a failure continue up to Maven's next line.
     case "$line" in
+      *SurefireBooterForkException* | *'There was a timeout in the fork'*) in_error=true has_error=true ;;
       *'[ERROR]'*) in_error=true ;;
       *'[INFO]'* | *'[WARNING]'*) in_error=false ;;
     esac
@@ -32,11 +34,12 @@ summarize() {
     fi
   done
   echo "$passed passed, $failed failed, $skipped skipped"
-  [ "$passed" -gt 0 ]
+  [ "$passed" -gt 0 ] && [ "$failed" -eq 0 ] && ! "$has_error"
 }
 
 # In a module without selected tests, Failsafe would report the failures of an earlier run.
 rm -f {.,lib,tools}/*/target/failsafe-reports/failsafe-summary.xml
 mkdir -p target
 say "Maven's output goes to $log, and that of each test class to MODULE/target/*-reports"
-mvn -B -ntp -T2 verify "$@" 2>&1 | tee "$log" | summarize || die "the tests have not passed; see $log"
+mvn -B -ntp -T"$jobs" -Dtest.forks="$jobs" -Dmaven.test.failure.ignore --fail-at-end verify "$@" 2>&1 |
+  tee "$log" | summarize || die "the tests have not passed; see $log"

@@ -12,6 +12,10 @@ jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 180
+    strategy:
+      fail-fast: false
+      matrix:
+        target: [test-all, soak]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -23,11 +27,11 @@ jobs:
           distribution: temurin
           java-version: "17"
           cache: maven
-      - run: make test-all
+      - run: make ${{ matrix.target }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:
-          name: test-logs
+          name: ${{ matrix.target }}-logs
           path: |
             target/*.log
             **/target/*-reports

@@ -41,6 +41,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * picsou.capture.keys} and {@code picsou.capture.writes}.
  */
 @Tag("slow")
+@Tag("seeded")
 class ChangeCaptureIT {
   private static final Path WORK = TestFiles.workDirectory(ChangeCaptureIT.class);
   private static final Path PLUGINS = WORK.resolve("plugins");

@@ -15,9 +15,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * {@link FailoverRound}s on a pair of clusters with three members, and a third cluster with one.
@@ -26,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * roles that the round before has left.
  */
 @Tag("slow")
+@Tag("seeded")
 class FailoverRoundsIT {
   private static final int ROUNDS = Integer.getInteger("picsou.failover.rounds", 1);
   private static final long SEED = Long.getLong("picsou.seed", 1);
@@ -53,8 +57,14 @@ class FailoverRoundsIT {
     }
   }
 
-  @Test
-  void connectorsLoseNoAcknowledgedWrite() throws Exception {
+  /** With the second seed, a start overlaps with a failover, and leaves a connector behind. */
+  static LongStream firstSeeds() {
+    return LongStream.of(SEED, 1_798_586_819).distinct();
+  }
+
+  @ParameterizedTest
+  @MethodSource("firstSeeds")
+  void connectorsLoseNoAcknowledgedWrite(long first) throws Exception {
     Path plugins = directory.resolve("plugins");
     TestFiles.unpack(TestFiles.sourceArchive(), plugins);
     TestFiles.unpack(TestFiles.sinkArchive(), plugins);
@@ -68,7 +78,7 @@ class FailoverRoundsIT {
           new Connectors(
               List.of(a, b, c), List.of(workerA, workerB), directory.resolve("pair.properties"));
       int primary = 0;
-      for (long seed = SEED; seed < SEED + ROUNDS; seed++) {
+      for (long seed = first; seed < first + ROUNDS; seed++) {
         primary = new FailoverRound(pair, directory.resolve("round" + seed), seed, primary).run();
       }
     }

@@ -40,6 +40,7 @@ import org.junit.jupiter.api.Test;
  * chooses the faults, and which side begins as the primary. Pauses are printed, but not asserted.
  */
 @Tag("slow")
+@Tag("seeded")
 class HostFaultsIT {
   private static final Path WORK = TestFiles.workDirectory(HostFaultsIT.class);
   private static final long SEED = Long.getLong("picsou.seed", 1);

@@ -23,6 +23,7 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkTask;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Gives the cursors of both kinds of task partitions with holes, repeats, reordered batches,
  * expired heads and silence.
  */
+@Tag("seeded")
 class DamagedPartitionTest {
   private static final Duration ROUND = Duration.ofMillis(250);
   private static final int SNAPSHOT_INTERVAL = 150;
@@ -193,7 +195,8 @@ class DamagedPartitionTest {
   }
 
   static LongStream seeds() {
-    return LongStream.range(0, Integer.getInteger("picsou.histories", 60));
+    long first = Long.getLong("picsou.first", 0);
+    return LongStream.range(first, first + Integer.getInteger("picsou.histories", 60));
   }
 
   private static Random random(long seed) {

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Explores links whose senders, or some of them, accept one receiver as a quorum. */
 @Tag("slow")
 @Tag("ci")
+@Tag("seeded")
 class QuorumOfOneTest {
 
   private static final Campaign CAMPAIGN =

@@ -23,9 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Runs histories that must violate no invariant: a fixed range of seeds, a fresh range, and all
- * seeds that have ever failed.
+ * Runs histories that must violate no invariant: two ranges of seeds, and all seeds that have ever
+ * failed.
  */
+@Tag("seeded")
 class SimulationTest {
   private static final Campaign EVERYTHING = Campaign.everything();
 
@@ -37,14 +38,15 @@ class SimulationTest {
   }
 
   /**
-   * The range differs in each run. Add seeds that fail here to failed-seeds.txt. {@code
-   * -Dpicsou.histories} sets the number of seeds, and {@code -Dpicsou.first} the first one.
+   * {@code make soak} chooses another range in each run. Add seeds that fail here to
+   * failed-seeds.txt. {@code -Dpicsou.histories} sets the number of seeds, and {@code
+   * -Dpicsou.first} the first one.
    */
   @Tag("slow")
   @Test
-  void aFreshRangeOfSeedsIsClean() throws InterruptedException {
-    long first = Long.getLong("picsou.first", Math.floorMod(System.nanoTime(), 1_000_000_000L));
-    System.out.println("fresh seeds from " + first);
+  void aFurtherRangeOfSeedsIsClean() throws InterruptedException {
+    long first = Long.getLong("picsou.first", 151);
+    System.out.println("seeds from " + first);
 
     assertClean(first, Integer.getInteger("picsou.histories", 100));
   }

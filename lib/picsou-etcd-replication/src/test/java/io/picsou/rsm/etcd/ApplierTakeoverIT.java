@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * target. No applier may mistake a replicated key for a foreign one, or forget a foreign key.
  */
 @Tag("slow")
+@Tag("seeded")
 class ApplierTakeoverIT {
   private static final long FIRST = Long.getLong("picsou.first", 1);
   private static final int HISTORIES = 4 * Integer.getInteger("picsou.rounds", 1);

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Short comparisons with real replica processes. */
 @Tag("slow")
 @Timeout(600)
+@Tag("alone")
 class CompareIT {
   /** Warm-ups last up to eight times as long as stated, until compilers are quiet. */
   private static final Timing SHORT = new Timing(0.5, 2, 1);

@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Tiny comparisons between real etcd clusters of three members. */
 @Tag("slow")
 @Timeout(300)
+@Tag("alone")
 class EtcdCompareIT {
   private static final int BYTES = 498;
 

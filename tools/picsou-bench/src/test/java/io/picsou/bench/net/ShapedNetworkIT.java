@@ -23,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the benchmark commands on real shaped networks, in a child process as root or with sudo. */
 @Tag("slow")
+@Tag("alone")
 class ShapedNetworkIT {
   private static final Duration LIMIT = Duration.ofSeconds(300);
   private static final Path NAMESPACES = Path.of("/run/netns");

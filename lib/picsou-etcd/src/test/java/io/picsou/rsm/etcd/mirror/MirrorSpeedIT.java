@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
  * in the same run. {@code -Dpicsou.mirror.keys} sets the number of keys.
  */
 @Tag("slow")
+@Tag("alone")
 class MirrorSpeedIT {
   private static final int KEYS = Integer.getInteger("picsou.mirror.keys", 5_000);
   private static final int BATCH = 100;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * comma-separated values of {@link Fault} to choose from.
  */
 @Tag("slow")
+@Tag("seeded")
 class RoundsIT {
   private static final int ROUNDS = Integer.getInteger("picsou.rounds", 1);
   private static final long SEED = Long.getLong("picsou.seed", 6);

@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * what a promotion would see. {@code -Dpicsou.rounds} and {@code -Dpicsou.seed} vary the histories.
  */
 @Tag("slow")
+@Tag("seeded")
 class PartialEntriesIT {
   private static final int ROUNDS = Integer.getInteger("picsou.rounds", 3);
   private static final long SEED = Long.getLong("picsou.seed", 1);
