@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Assumptions;
  * @param directory holds the two plugin archives, and the jars of the command in {@code lib}
  */
 record PreviousRelease(Path directory) {
-  /** Release 1.2.0. */
-  private static final String COMMIT = "e2ffd7ca324eaee9c2b254687d8f64c560bf34f8";
+  /** Release 1.3.0. */
+  private static final String COMMIT = "10d1cf0628cf9992d82688d8db1cfa0504f600d4";
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final List<String> PLUGINS =
@@ -93,7 +93,7 @@ record PreviousRelease(Path directory) {
     mustRun(ROOT, log, List.of("git", "archive", "--output=" + archive, COMMIT));
     TestFiles.unpack(archive, sources);
     List<String> maven = new ArrayList<>(List.of("mvn", "-B", "-ntp", "package"));
-    maven.addAll(List.of("-Dunchecked", "-DskipTests", "--also-make", "--projects", COMMAND));
+    maven.addAll(List.of("-DskipTests", "--also-make", "--projects", COMMAND));
     mustRun(sources, log, maven);
     return sources;
   }
