@@ -23,6 +23,7 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkTask;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Gives the cursors of both kinds of task partitions with holes, repeats, reordered batches,
  * expired heads and silence.
  */
+@Tag("seeded")
 class DamagedPartitionTest {
   private static final Duration ROUND = Duration.ofMillis(250);
   private static final int SNAPSHOT_INTERVAL = 150;
@@ -193,7 +195,8 @@ class DamagedPartitionTest {
   }
 
   static LongStream seeds() {
-    return LongStream.range(0, Integer.getInteger("picsou.histories", 60));
+    long first = Long.getLong("picsou.first", 0);
+    return LongStream.range(first, first + Integer.getInteger("picsou.histories", 60));
   }
 
   private static Random random(long seed) {
@@ -321,6 +324,19 @@ class DamagedPartitionTest {
     assertThatThrownBy(() -> work(1_000))
         .isExactlyInstanceOf(ConnectException.class)
         .hasMessageContaining("log-0@9 is entry 11, but entry 10 belongs there");
+  }
+
+  @Test
+  void aDrainWaitsForTheSnapshotAfterAHole() {
+    Replica replica = add(false, 3);
+    replica.write(1, 9);
+    replica.write(11, SNAPSHOT_INTERVAL);
+    work(40);
+    assertThat(applied).isEqualTo(9);
+    assertThat(((Applier) replica.task).hasPassedRecords()).isTrue();
+
+    workUntil(SNAPSHOT_INTERVAL);
+    assertThat(((Applier) replica.task).hasPassedRecords()).isFalse();
   }
 
   @Test
