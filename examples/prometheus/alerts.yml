@@ -4,13 +4,15 @@ groups:
   - name: picsou
     rules:
       # The alerts leave out connectors that are known to have another class, and read Connect's metrics under the names of
-      # jmx-exporter.yml or of Strimzi's rules. Those may lack the class, so adapt the patterns if you name the connectors yourself.
+      # jmx-exporter.yml, of Strimzi's rules, or the exporter's defaults. The last two may lack the class, so
+      # adapt the patterns if you name the connectors yourself.
       - record: picsou:other_connectors
         expr: max by (job, connector) (max_over_time(kafka_connect_connector_connector_class{connector_class!~"io.picsou.*"}[1h]))
       - record: picsou:running_tasks
         expr: >-
           sum by (job, connector) (kafka_connect_running_tasks
-            or kafka_connect_worker_connector_running_task_count{connector=~".*(etcd|picsou)-(source|sink)"})
+            or kafka_connect_worker_connector_running_task_count{connector=~".*(etcd|picsou)-(source|sink)"}
+            or kafka_connect_connect_worker_metrics_connector_running_task_count{connector=~".*(etcd|picsou)-(source|sink)"})
 
       # An unknown age is NaN, for which every comparison is false.
       - alert: PicsouCopyOld
@@ -32,7 +34,8 @@ groups:
 
       - alert: PicsouConnectorFailed
         expr: >-
-          (kafka_connect_failed_tasks or kafka_connect_worker_connector_failed_task_count{connector=~".*(etcd|picsou)-(source|sink)"}) > 0
+          (kafka_connect_failed_tasks or kafka_connect_worker_connector_failed_task_count{connector=~".*(etcd|picsou)-(source|sink)"}
+            or kafka_connect_connect_worker_metrics_connector_failed_task_count{connector=~".*(etcd|picsou)-(source|sink)"}) > 0
           unless on (job, connector) picsou:other_connectors
         for: 1m
         annotations:

@@ -23,9 +23,9 @@ class DashboardTest {
   private static final Pattern RULE =
       Pattern.compile("pattern: '(.+)'\\n(?:.*\\n)*?    name: (\\S+)\\n    type: (\\w+)");
 
-  /** It skips the alternative names of Strimzi's rules. */
+  /** It skips the alternative names of other exporters' rules. */
   private static final Pattern METRIC =
-      Pattern.compile("\\b(?:picsou|kafka)_(?!connect_worker_)\\w+");
+      Pattern.compile("\\b(?:picsou|kafka)_(?!connect_worker_|connect_connect_)\\w+");
 
   @Test
   void theDashboardQueriesOnlyExportedMetrics() throws IOException {

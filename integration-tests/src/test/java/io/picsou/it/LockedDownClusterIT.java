@@ -133,7 +133,7 @@ class LockedDownClusterIT {
   private void changeAndFailOver(EtcdClient atA, EtcdClient atB) throws IOException {
     writePairFile();
     assertThat(connect(0, "start", "a", "b"))
-        .contains("added the consumer's login")
+        .contains("changed the consumer's login")
         .doesNotContain("cannot be checked");
     writePairFile("poll.max.records=5000");
     assertThat(connect(0, "start", "a", "b"))
@@ -141,7 +141,7 @@ class LockedDownClusterIT {
         .doesNotContain("cannot be checked");
     writePairFile("topic.creation.default.retention.ms=-1");
     assertThat(connect(0, "start", "a", "b")).contains("Handing the link over");
-    assertThat(connect(0, "failover", "b")).doesNotContain("added the consumer's login");
+    assertThat(connect(0, "failover", "b")).doesNotContain("changed the consumer's login");
     put(atB, "moved", "b");
     awaitCopy(atA);
     connect(0, "status", "--max-age-seconds=0");

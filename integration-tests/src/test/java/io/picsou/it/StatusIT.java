@@ -150,7 +150,8 @@ class StatusIT {
       throws IOException {
     String alerts = Files.readString(TestFiles.examples().resolve("prometheus/alerts.yml"));
     List<String> metrics =
-        Pattern.compile("\\b(?:kafka|picsou)_(?!mirror|stall|sink_copy|connect_worker_)\\w+")
+        Pattern.compile(
+                "\\b(?:kafka|picsou)_(?!mirror|stall|sink_copy|connect_worker_|connect_connect_)\\w+")
             .matcher(alerts)
             .results()
             .map(each -> each.group())

@@ -145,7 +145,7 @@ public final class RecordSettings {
 
   private static void checkOutput(AbstractConfig config) {
     // Only validation trims this value. A stored connector that has it with spaces keeps running,
-    // and fails at the first record that is skipped.
+    // and fails at the first skipped record, unless a transformation may have dropped that.
     if (text(config, TOLERANCE).equals("all")) {
       throw new ConfigException(
           TOLERANCE, "all", "a skipped record would be a gap in the log: leave it at none");

@@ -90,7 +90,8 @@ record LinkRepair(
                     || (!link.hasNamedTopic(each.getKey())
                         && (each.getKey().isSource()
                             ? each.getValue().lacksPartition()
-                            : each.getValue().lacksZstd())));
+                            : each.getValue().lacksZstd()
+                                && !writesZstd(link.rolesAt(link.sideOf(each.getKey())), found))));
   }
 
   /**
@@ -141,6 +142,13 @@ record LinkRepair(
       List<Map<String, Object>> stored = workers.offsets(link, ETCD_SOURCE);
       repairs.requireHistory(SourceOffsets.lastRevision(stored, received, link.baseRevision()));
       long checkpoint = standby.checkpoint();
+      for (RegisteredConnector each : found.values()) {
+        // Such a topic is intact, and has the only copy of the revisions that the primary has
+        // compacted.
+        if (each.lacksZstd() && !canReplayAfter(sourceOffset(checkpoint, stored))) {
+          throw RsmException.fatal(String.join(" ", each.failures()));
+        }
+      }
       resumeAt(new Handover.Start(checkpoint, sourceOffset(checkpoint, stored)), damage, isDrained);
       repairs.recordRepair(checkpoint);
       return checkpoint;
@@ -241,5 +249,12 @@ record LinkRepair(
     } catch (RsmException e) {
       failure.addSuppressed(e);
     }
+  }
+
+  private static boolean writesZstd(
+      List<ConnectorRole> roles, Map<ConnectorRole, RegisteredConnector> found) {
+    return roles.stream()
+        .map(found::get)
+        .anyMatch(each -> each != null && each.setting(ConnectMirror.COMPRESSION).equals("zstd"));
   }
 }

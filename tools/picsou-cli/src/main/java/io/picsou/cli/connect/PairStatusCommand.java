@@ -213,7 +213,10 @@ final class PairStatusCommand implements Callable<Integer> {
         hasCopy ? copy.ageSeconds() : null,
         placement.survives(),
         problems,
-        placement.risks().stream().map(Placement.Risk::text).toList());
+        Stream.concat(
+                placement.risks().stream().map(Placement.Risk::text),
+                placement.missingReports().stream())
+            .toList());
   }
 
   /** Workers that do not report on their receivers leave the paths unknown, which is no problem. */

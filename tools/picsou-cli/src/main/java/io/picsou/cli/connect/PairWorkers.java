@@ -258,17 +258,34 @@ final class PairWorkers {
    * keeps those of a named topic, and skips the records of earlier links.
    */
   void create(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
-    Map<String, String> settings = forNewTopic(mirror, role);
-    forChange(mirror, role).create(mirror.name(role), settings);
-    if (OffsetsLogin.isMissing(at(mirror.sideOf(role)), mirror, role, settings)) {
-      settings.putAll(OffsetsLogin.of(mirror, role));
-      forChange(mirror, role).change(mirror.name(role), settings);
-      say("added the consumer's login to", mirror, role);
-    }
+    register(mirror, role);
     if (role.isSource()) {
       forChange(mirror, role).resetOffsets(mirror.name(role));
     }
+  }
+
+  /** Registers a connector in the state STOPPED. It keeps the offsets that exist under its name. */
+  void register(ConnectMirror mirror, ConnectorRole role) throws InterruptedException {
+    Map<String, String> settings = forNewTopic(mirror, role);
+    forChange(mirror, role).create(mirror.name(role), settings);
     say("registered", mirror, role);
+    chooseLogin(mirror, role, settings);
+  }
+
+  /** Chooses the {@link OffsetsLogin} again for each source that does not run. */
+  void chooseLogins(ConnectMirror mirror) throws InterruptedException {
+    for (Map.Entry<ConnectorRole, RegisteredConnector> each : find(mirror).entrySet()) {
+      if (!each.getValue().runsAllTasks()) {
+        chooseLogin(mirror, each.getKey(), each.getValue().settings());
+      }
+    }
+  }
+
+  private void chooseLogin(ConnectMirror mirror, ConnectorRole role, Map<String, String> settings)
+      throws InterruptedException {
+    if (OffsetsLogin.switchIfNeeded(forChange(mirror, role), mirror, role, settings)) {
+      say("changed the consumer's login of", mirror, role);
+    }
   }
 
   /** Sends a call that changes a connector. */

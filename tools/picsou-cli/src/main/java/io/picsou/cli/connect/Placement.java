@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -43,6 +44,24 @@ record Placement(
         .map(this::missingPaths)
         .forEach(risks::add);
     return risks;
+  }
+
+  /** Returns why the survival is unknown, if that is because receivers have not reported. */
+  Optional<String> missingReports() {
+    List<Integer> silent =
+        running(ConnectorRole.PICSOU_SOURCE)
+            .map(Task::id)
+            .filter(id -> paths.reports().stream().noneMatch(each -> each.receiver() == id))
+            .toList();
+    if (silent.isEmpty()
+        || survives() != null
+        || connectors.size() < ConnectorRole.values().length) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        ("%s: the receivers %s have not reported their connections. List their workers in %1$s.workers,"
+                + " install plugins newer than 1.3.0, and allow this login to validate settings")
+            .formatted(link.to().name(), silent));
   }
 
   private Risk missingPaths(Task receiver) {

@@ -67,6 +67,7 @@ class PlacementTest {
     Placement placement = placement("xyz", "xyz", quorum, paths);
     assertThat(placement.survives()).isEqualTo(survives);
     assertThat(placement.risks().toString()).contains(risk);
+    assertThat(placement.missingReports().isPresent()).isEqualTo(paths.length() < 9);
   }
 
   /** The paths have three digits for each receiver that reports: 1 for each connected sender. */

@@ -1,6 +1,5 @@
 package io.picsou.cli.connect.check;
 
-import io.picsou.cli.connect.check.Precedents.Precedent;
 import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
@@ -29,24 +28,32 @@ public final class OffsetsLogin {
     return login;
   }
 
-  /** Whether a registered source with these settings lacks the login, and needs it. */
-  public static boolean isMissing(
+  /**
+   * Gives the other login to a registered source that cannot read its offsets. If that does not
+   * help, as during an outage of Kafka, the source keeps its settings.
+   *
+   * @return whether its login has changed
+   */
+  public static boolean switchIfNeeded(
       ConnectCluster workers, ConnectMirror link, ConnectorRole role, Map<String, String> settings)
       throws InterruptedException {
-    return !of(link, role).isEmpty()
-        && !isIn(settings)
-        && workers.failsToReadOffsets(link.name(role));
+    String name = link.name(role);
+    if (of(link, role).isEmpty() || !workers.failsToReadOffsets(name)) {
+      return false;
+    }
+    Map<String, String> other = new TreeMap<>(settings);
+    if (!other.keySet().removeIf(SETTING.asMatchPredicate())) {
+      other.putAll(of(link, role));
+    }
+    workers.change(name, other);
+    if (workers.failsToReadOffsets(name)) {
+      workers.change(name, settings);
+      return false;
+    }
+    return true;
   }
 
-  /** Whether a source's predecessor has the login, or has failed without it. */
-  static boolean isNeeded(
-      ConnectCluster workers, ConnectMirror link, ConnectorRole role, Precedent precedent)
-      throws InterruptedException {
-    return isIn(precedent.settings())
-        || (precedent.hasFailed() && isMissing(workers, link, role, precedent.settings()));
-  }
-
-  private static boolean isIn(Map<String, String> settings) {
+  static boolean isIn(Map<String, String> settings) {
     return settings.keySet().stream().anyMatch(SETTING.asMatchPredicate());
   }
 }

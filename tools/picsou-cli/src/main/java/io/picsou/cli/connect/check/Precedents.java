@@ -15,8 +15,9 @@ public final class Precedents {
    *
    * @param connector null if there is none
    * @param isBinding whether its successor must not try further defaults on Kafka's clients
+   * @param sideLacksZstd whether a task of the side's source or sink has failed to load zstd
    */
-  record Precedent(RegisteredConnector connector, boolean isBinding) {
+  record Precedent(RegisteredConnector connector, boolean isBinding, boolean sideLacksZstd) {
     Map<String, String> settings() {
       return connector == null ? Map.of() : connector.settings();
     }
@@ -42,7 +43,11 @@ public final class Precedents {
   Precedent of(ConnectCluster workers, ConnectMirror link, ConnectorRole role)
       throws InterruptedException {
     RegisteredConnector binding = kept.get(new Slot(link.sideOf(role), role.isSource()));
-    return new Precedent(
-        workers.connectors().getOrDefault(link.name(role), binding), binding != null);
+    Map<String, RegisteredConnector> all = workers.connectors();
+    boolean lacksZstd =
+        link.rolesAt(link.sideOf(role)).stream()
+            .map(each -> all.get(link.name(each)))
+            .anyMatch(each -> each != null && each.lacksZstd());
+    return new Precedent(all.getOrDefault(link.name(role), binding), binding != null, lacksZstd);
   }
 }

@@ -171,7 +171,7 @@ public final class TopicCheck {
     return "%s: %s %s"
         .formatted(
             side.name(),
-            side.settings().containsKey(setting) ? "topic " + topic : "a new topic",
+            side.settings().containsKey(setting) ? "topic " + topic : "the generated topic",
             text);
   }
 

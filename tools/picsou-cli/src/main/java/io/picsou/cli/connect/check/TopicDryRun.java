@@ -15,6 +15,7 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.errors.InvalidConfigurationException;
 import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.PolicyViolationException;
+import org.apache.kafka.common.errors.TopicExistsException;
 
 /** Asks Kafka what it would make of a request to create a topic. */
 interface TopicDryRun {
@@ -38,6 +39,13 @@ interface TopicDryRun {
     try {
       result.all().get();
     } catch (ExecutionException e) {
+      if (e.getCause() instanceof TopicExistsException) {
+        // A lost connector is registered again, and needs the choice that was made for its topic.
+        return ask(
+            admin,
+            new NewTopic(topic.name() + "-new", topic.numPartitions(), topic.replicationFactor())
+                .configs(topic.configs()));
+      }
       if (e.getCause() instanceof PolicyViolationException
           || e.getCause() instanceof InvalidReplicationFactorException
           // In newer clients, errors of the login and of ACLs are subclasses of this one.

@@ -45,7 +45,7 @@ public record TopicReplication(Map<String, String> settings, List<Finding> findi
         try (Admin admin = TopicCheck.admin(side)) {
           return topic == null
               ? choose(mirror, source, settings, request -> TopicDryRun.ask(admin, request))
-              : new TopicReplication(settings, describe(admin, side, topic));
+              : new TopicReplication(settings, describe(admin, mirror, source, settings, topic));
         }
       }
     } catch (ExecutionException
@@ -98,12 +98,30 @@ public record TopicReplication(Map<String, String> settings, List<Finding> findi
           Finding.warning(
               "%s: Kafka refuses %s, so new topics get the brokers' defaults instead"
                   .formatted(side.name(), KafkaValues.describe(omitted))));
-      findings.addAll(new TopicCheck(mirror, source, best.settings()).checkConfig(topic.config()));
     }
+    findings.addAll(checkFallbacks(mirror, source, best.settings(), topic.config()));
     return new TopicReplication(best.settings(), findings);
   }
 
-  private static List<Finding> describe(Admin admin, Side side, String topic)
+  /** Checks the brokers' values, if they replace defaults that a policy has refused. */
+  private static List<Finding> checkFallbacks(
+      ConnectMirror mirror,
+      ConnectorRole source,
+      Map<String, String> settings,
+      Map<String, String> config) {
+    return !config.isEmpty()
+            && RejectedDefaults.of(settings).stream()
+                .anyMatch(key -> key.startsWith("topic.creation."))
+        ? new TopicCheck(mirror, source, settings).checkConfig(config)
+        : List.of();
+  }
+
+  private static List<Finding> describe(
+      Admin admin,
+      ConnectMirror mirror,
+      ConnectorRole source,
+      Map<String, String> settings,
+      String topic)
       throws ExecutionException, InterruptedException {
     var partitions =
         admin.describeTopics(List.of(topic)).allTopicNames().get().get(topic).partitions();
@@ -114,7 +132,10 @@ public record TopicReplication(Map<String, String> settings, List<Finding> findi
     } catch (ExecutionException e) {
       config = Map.of(); // The report says that the minimum is unknown.
     }
-    return report(side, "topic " + topic, factor, config);
+    List<Finding> findings =
+        new ArrayList<>(report(mirror.sideOf(source), "topic " + topic, factor, config));
+    findings.addAll(checkFallbacks(mirror, source, settings, config));
+    return findings;
   }
 
   /** Returns the earlier choice in a connector's settings, so that the link keeps its topics. */

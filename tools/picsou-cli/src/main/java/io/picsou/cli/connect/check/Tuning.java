@@ -38,9 +38,14 @@ public enum Tuning {
    * batches on a slow network. A client refuses it if the worker has a shorter timeout for the
    * whole call.
    */
-  REQUEST_TIMEOUT(
-      "(delivery|default\\.api)\\.timeout\\.ms.*request\\.timeout\\.ms",
+  PRODUCER_TIMEOUT(
+      "delivery\\.timeout\\.ms.*request\\.timeout\\.ms",
       "a silent broker pauses the sources for the workers' own request.timeout.ms, which is 30 s by default"),
+
+  /** The same for the admin client, which creates the topic and finds the end of the offsets. */
+  ADMIN_TIMEOUT(
+      "default\\.api\\.timeout\\.ms.*request\\.timeout\\.ms",
+      "a silent broker can delay the start of a source for longer"),
 
   /**
    * The same for consumers. Each fetch from a quiet topic would time out if the worker let it wait
@@ -68,6 +73,7 @@ public enum Tuning {
   private static final String FETCH_WAIT = "consumer.override.fetch.max.wait.ms";
   private static final String CONSUMER_TIMEOUT = "consumer.override.request.timeout.ms";
   private static final long TIMEOUT_MILLIS = 10_000;
+  private static final long KAFKA_TIMEOUT_MILLIS = 30_000;
 
   private final Pattern symptom;
   private final String fallback;
@@ -99,7 +105,7 @@ public enum Tuning {
 
   private boolean appliesTo(ConnectMirror link, ConnectorRole role) {
     return switch (this) {
-      case COMPRESSION, REQUEST_TIMEOUT -> role.isSource();
+      case COMPRESSION, PRODUCER_TIMEOUT, ADMIN_TIMEOUT -> role.isSource();
       case FETCH_TIMEOUT ->
           !link.isSetInFile(role, CONSUMER_TIMEOUT)
               || millis(link, role, CONSUMER_TIMEOUT) <= TIMEOUT_MILLIS;
@@ -116,8 +122,8 @@ public enum Tuning {
   private Map<String, String> defaults(ConnectorRole role) {
     return switch (this) {
       case COMPRESSION -> Map.of(ConnectMirror.COMPRESSION, "zstd");
-      case REQUEST_TIMEOUT ->
-          overrides(List.of("producer", "admin"), "request.timeout.ms", TIMEOUT_MILLIS);
+      case PRODUCER_TIMEOUT -> Map.of("producer.override.request.timeout.ms", "" + TIMEOUT_MILLIS);
+      case ADMIN_TIMEOUT -> Map.of("admin.override.request.timeout.ms", "" + TIMEOUT_MILLIS);
       case FETCH_TIMEOUT -> Map.of(CONSUMER_TIMEOUT, "" + TIMEOUT_MILLIS, FETCH_WAIT, "500");
       case CONNECTION_TIMEOUT ->
           overrides(
@@ -140,16 +146,31 @@ public enum Tuning {
       case COMPRESSION ->
           Optional.of(ConnectMirror.POLL_RECORDS)
               .filter(key -> link.isSetInFile(sinkOf(role), key));
-      case REQUEST_TIMEOUT ->
-          Stream.of(
-                  "producer.override.delivery.timeout.ms", "admin.override.default.api.timeout.ms")
-              .filter(key -> millis(link, role, key) <= TIMEOUT_MILLIS)
-              .findFirst();
+      case PRODUCER_TIMEOUT, ADMIN_TIMEOUT -> limitBelow(TIMEOUT_MILLIS, link, role);
       case FETCH_TIMEOUT ->
           Optional.of(FETCH_WAIT)
               .filter(
                   key ->
                       link.isSetInFile(role, key) && millis(link, role, key) > TIMEOUT_MILLIS / 2);
+      default -> Optional.empty();
+    };
+  }
+
+  /** Whether the pair file relies on it, because Kafka's own request timeout would not fit. */
+  boolean isReliedOn(ConnectMirror link, ConnectorRole role) {
+    return limitBelow(KAFKA_TIMEOUT_MILLIS, link, role).isPresent();
+  }
+
+  /** Returns the setting, if any, for which the client would refuse a request timeout. */
+  private Optional<String> limitBelow(long timeout, ConnectMirror link, ConnectorRole role) {
+    long linger = KafkaValues.number(link.settings(role), "producer.override.linger.ms", 0);
+    return switch (this) {
+      case PRODUCER_TIMEOUT ->
+          Optional.of("producer.override.delivery.timeout.ms")
+              .filter(key -> millis(link, role, key) < timeout + linger);
+      case ADMIN_TIMEOUT ->
+          Optional.of("admin.override.default.api.timeout.ms")
+              .filter(key -> millis(link, role, key) < timeout);
       default -> Optional.empty();
     };
   }

@@ -7,6 +7,7 @@ import static io.picsou.cli.connect.pair.ConnectorRole.PICSOU_SOURCE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
@@ -18,6 +19,7 @@ import io.picsou.local.LocalPorts;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.protocol.Errors;
 import org.junit.jupiter.api.Test;
@@ -42,11 +44,17 @@ class TuningTest {
   private Map<String, ?> registered = Map.of();
   private String forbidden = "nothing";
   private int validationStatus = 200;
-  private int offsetsStatus = 200;
+  private JsonNode changed = new ObjectMapper().createObjectNode();
+  private Predicate<JsonNode> readsOffsets = config -> true;
 
   private RestResponse answer(Request request) {
+    if (request.path().endsWith("/config")) {
+      changed = request.body();
+    }
     if (!request.path().endsWith("/validate")) {
-      return response(request.path().endsWith("/offsets") ? offsetsStatus : 200, registered);
+      return response(
+          request.path().endsWith("/offsets") && !readsOffsets.test(changed) ? 500 : 200,
+          registered);
     }
     List<String> errors = request.body().has(forbidden) ? List.of("forbidden") : List.of();
     return response(
@@ -167,18 +175,44 @@ class TuningTest {
         .containsKey(ConnectMirror.ACK_QUORUM);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "true, true, false",
+    "true, false, false",
+    "false, true, true",
+    "false, false, false"
+  })
+  void aSourceGetsTheConsumersLoginOnlyIfThatHelps(
+      boolean worksWithout, boolean worksWith, boolean getsIt) throws InterruptedException {
+    ConnectMirror link = Links.with(LOGIN + "=own consumer.override.group.id=sinks");
+    readsOffsets = config -> config.has(LOGIN) ? worksWith : worksWithout;
+    assertThat(OffsetsLogin.switchIfNeeded(workers, link, ETCD_SOURCE, settings(link, ETCD_SOURCE)))
+        .isEqualTo(getsIt);
+    assertThat(changed.has(LOGIN)).isEqualTo(getsIt);
+    assertThat(changed.has("consumer.override.group.id")).isFalse();
+  }
+
   @Test
-  void aSourceGetsTheConsumersLoginOnlyIfItCannotReadItsOffsetsOtherwise()
-      throws InterruptedException {
-    ConnectMirror link = Links.with(LOGIN + "=old consumer.override.group.id=sinks");
-    register(settings(link, ETCD_SOURCE), "any error");
-    assertThat(settings(link, ETCD_SOURCE)).doesNotContainKey(LOGIN);
-    offsetsStatus = 500;
-    assertThat(register(settings(link, ETCD_SOURCE), "").settings())
-        .containsKey(LOGIN)
-        .doesNotContainKey("consumer.override.group.id");
-    offsetsStatus = 200;
+  void aSourceThatHasTheLoginFollowsTheFile() throws InterruptedException {
+    register(Map.of(LOGIN, "old"), "");
     assertThat(settings(Links.with(LOGIN + "=new"), ETCD_SOURCE)).containsEntry(LOGIN, "new");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "admin, default.api, 10000, 200, true",
+    "admin, default.api, 9999, 200, false",
+    "producer, delivery, 10004, 200, false",
+    "producer, delivery, 20000, 404, true"
+  })
+  void theRequestTimeoutFitsTheLimitsOfTheFile(
+      String client, String limit, int millis, int status, boolean isSet)
+      throws InterruptedException {
+    validationStatus = status;
+    ConnectMirror link =
+        Links.with("%s.override.%s.timeout.ms=%d".formatted(client, limit, millis));
+    assertThat(settings(link, ETCD_SOURCE).containsKey(client + ".override.request.timeout.ms"))
+        .isEqualTo(isSet);
   }
 
   @ParameterizedTest
