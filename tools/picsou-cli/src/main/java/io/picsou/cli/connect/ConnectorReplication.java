@@ -87,7 +87,10 @@ final class ConnectorReplication implements Replication {
    */
   private MissingConnectors missing;
 
-  /** The entry after which this command has moved the link to new topics; 0 if it has not. */
+  /**
+   * The entry after which the link may have got new topics, to which every replica must write;
+   * otherwise 0.
+   */
   private long handedOverAfter;
 
   private Position applied;
@@ -485,6 +488,11 @@ final class ConnectorReplication implements Replication {
       // A link that only has to deliver its last entries needs no more than a majority of its
       // tasks.
       Goal.Move move = isSwitch ? Goal.Move.IF_HALF_ARE_LOST : Goal.Move.IF_ANY_IS_LOST;
+      if (found.values().stream().anyMatch(RegisteredConnector::lacksPartition)) {
+        // Brokers may have recreated a deleted topic with one partition. Old offsets then prove
+        // nothing.
+        handedOverAfter = standby.checkpoint();
+      }
       if (!reconciler.require(update.running(move))) {
         return;
       }
