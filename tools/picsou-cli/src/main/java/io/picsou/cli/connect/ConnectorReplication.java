@@ -299,6 +299,9 @@ final class ConnectorReplication implements Replication {
   public void checkPlan(Request request, List<Step> steps) throws InterruptedException {
     update = null;
     isSwitch = request instanceof Request.Switch;
+    if (!(request instanceof Request.Replicate)) {
+      workers.keepTuningOf(link, observedLink());
+    }
     boolean overwrites =
         request instanceof Request.Replicate replicate
             && (replicate.trigger() == Request.Trigger.NEW_COPY
@@ -451,6 +454,7 @@ final class ConnectorReplication implements Replication {
         workers.change(link, new Call(Operation.RESUME, role));
       }
     } else {
+      workers.chooseLogins(link);
       Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
       if (!update.wasPlannedFor(withMissing(found))
           || !found.keySet().equals(observedLink().keySet())) {
@@ -458,6 +462,7 @@ final class ConnectorReplication implements Replication {
       }
       if (missing != null) {
         missing.register(session.reconciler(link));
+        missing.damage().ifPresent(damage::report);
         found = workers.find(link);
         update = LinkUpdate.plan(workers, link, found);
       }
@@ -538,8 +543,8 @@ final class ConnectorReplication implements Replication {
   @Override
   public boolean checkRunning() throws InterruptedException {
     if (resumed) {
-      Map<ConnectorRole, RegisteredConnector> found = refuseFailures();
-      if (mayRepair()) {
+      Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
+      if (!fallBackOrRefuseFailures(found) && mayRepair()) {
         damage.checkProgress(session.site(link, link.to()).checkpointWrittenAt(), found.values());
       }
     }
@@ -553,7 +558,8 @@ final class ConnectorReplication implements Replication {
         reconciler.run(new Goal.Healthy(handedOverAfter, restartedAt, session.timeout()), null);
     // A new copy has crossed the link. Otherwise the keys may be equal because the source is idle.
     // The probe comes this late so that no task with former settings can deliver it.
-    if (result.verdict() == Verdict.REACHED && update != null) {
+    boolean probes = result.verdict() == Verdict.REACHED && update != null;
+    if (probes) {
       long sequence =
           SourceOffsets.sequenceOf(
               source().probe(),
@@ -567,24 +573,34 @@ final class ConnectorReplication implements Replication {
                   mayRepair() ? damage.stallTimeout() : session.timeout()),
               standby(applied, workers.find(link)));
       session.drainRequests().withdraw();
-      if (result.verdict() == Verdict.FAILED && mayRepair()) {
-        refuseFailures();
-        damage.onStall();
-      }
     }
-    if (result.verdict() == Verdict.FAILED) {
-      refuseFailures();
-      throw RsmException.fatal(result.reason());
+    if (result.verdict() != Verdict.FAILED) {
+      return;
     }
+    if (fallBackOrRefuseFailures(workers.find(link))) {
+      requireRunning();
+      return;
+    }
+    if (probes && mayRepair()) {
+      damage.onStall();
+    }
+    throw RsmException.fatal(result.reason());
   }
 
-  /** Returns the connectors, unless one has failed. */
-  private Map<ConnectorRole, RegisteredConnector> refuseFailures() throws InterruptedException {
-    Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
+  /** Returns true if it has withdrawn a default at which a task has failed. */
+  private boolean fallBackOrRefuseFailures(Map<ConnectorRole, RegisteredConnector> found)
+      throws InterruptedException {
+    Map<ConnectorRole, Map<String, String>> fallbacks = workers.fallbacks(link, found);
+    if (!fallbacks.isEmpty()) {
+      session.reconciler(link).require(new Goal.Running(fallbacks, Goal.Move.ALWAYS));
+      restartedAt = Time.SYSTEM.now();
+      damage.onRestart();
+      return true;
+    }
     List<String> failures =
         ConnectorPlanner.failures(found.values(), restartedAt, Time.SYSTEM.now());
     if (failures.isEmpty()) {
-      return found;
+      return false;
     }
     if (mayRepair()) {
       damage.checkFailures(link, found);

@@ -98,7 +98,7 @@ final class DamageMonitor {
   }
 
   void report(Damage damage) {
-    found = damage;
+    found = found == Damage.UNUSABLE_TOPICS ? found : damage;
   }
 
   /** Returns the damage that the caller must repair now. */

@@ -7,11 +7,11 @@ import io.picsou.cli.rest.RegisteredConnector;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
- * The connectors of a link that Connect has lost. They are registered again without offsets, in the
- * generation of the others. {@link LinkRepair} recognizes that state, even if the command is
- * interrupted.
+ * The connectors of a link that Connect has lost. They are registered again in the generation of
+ * the others. Offsets that have survived are kept, because they show what was in transit.
  *
  * @param link the link in that generation
  */
@@ -59,6 +59,16 @@ record MissingConnectors(PairWorkers workers, ConnectMirror link, List<Connector
     return all;
   }
 
+  /** A source that is registered again may have offsets that do not fit its topic. */
+  Optional<LinkRepair.Damage> damage() {
+    if (roles.contains(ConnectorRole.ETCD_SOURCE)) {
+      return Optional.of(LinkRepair.Damage.UNUSABLE_TOPICS);
+    }
+    return roles.contains(ConnectorRole.PICSOU_SOURCE)
+        ? Optional.of(LinkRepair.Damage.AT_STANDBY)
+        : Optional.empty();
+  }
+
   void describe() {
     roles.forEach(
         role ->
@@ -70,7 +80,7 @@ record MissingConnectors(PairWorkers workers, ConnectMirror link, List<Connector
   /** Registers them in the state STOPPED, and waits until the workers list them. */
   void register(Reconciler reconciler) throws InterruptedException {
     for (ConnectorRole role : roles) {
-      workers.create(link, role);
+      workers.register(link, role);
     }
     reconciler.require(new Goal.Listed(roles));
   }
