@@ -99,7 +99,9 @@ public record Deletions(
     long revision = checkpoint.revision();
     if (restored) {
       // The primary has used some of these revisions a second time.
-      return of(other, 0, revision == 0 ? ANY : revision);
+      // If it was filled again from a third cluster, even its old keys have new revisions.
+      boolean refilled = primary.isInPairWith(other) && !primary.id().equals(other.upstream().id());
+      return of(other, 0, revision == 0 || refilled ? ANY : revision);
     }
     boolean exact =
         checkpoint.completeness() == Completeness.COMPLETE
