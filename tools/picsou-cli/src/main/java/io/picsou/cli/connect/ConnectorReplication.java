@@ -1,5 +1,6 @@
 package io.picsou.cli.connect;
 
+import com.google.common.collect.Comparators;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.cli.connect.check.MemberCheck;
 import io.picsou.cli.connect.pair.ConnectMirror;
@@ -16,6 +17,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.failover.LogSource;
 import io.picsou.rsm.etcd.internal.failover.Replication;
+import io.picsou.rsm.etcd.internal.failover.ReverseLog;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Connectors;
@@ -33,11 +35,15 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
 /** Runs the connector steps of a plan at the workers of both sides. Not thread-safe. */
 final class ConnectorReplication implements Replication {
+  /** How long a drain first waits for a sink whose topic may not exist. */
+  private static final Duration UNUSED_LINK_TIMEOUT = Duration.ofSeconds(10);
+
   private final PairSession session;
   private final PairWorkers workers;
   private final ConnectMirror wanted;
@@ -80,6 +86,15 @@ final class ConnectorReplication implements Replication {
   private long handedOverAfter;
 
   private Position applied;
+
+  /** The link whose log a planned switch begins, or null. */
+  private ConnectMirror reverse;
+
+  /** Whether this command has created a link for a standby that was complete already. */
+  private boolean continuesCopy;
+
+  /** Whether the drain is that of a link which has applied nothing since a planned switch. */
+  private boolean drainsUnusedLink;
 
   /**
    * @param wanted the link to create if a new copy is needed
@@ -255,6 +270,10 @@ final class ConnectorReplication implements Replication {
   public void checkPlan(Request request, List<Step> steps) throws InterruptedException {
     update = null;
     isSwitch = request instanceof Request.Switch;
+    if (isSwitch && !steps.isEmpty()) {
+      // The name depends on the old primary's side, for which clients must not wait later.
+      reverse = session.logNames().forStart(direction(Step.Side.TARGET), false);
+    }
     boolean overwrites =
         request instanceof Request.Replicate replicate
             && (replicate.trigger() == Request.Trigger.NEW_COPY
@@ -371,13 +390,57 @@ final class ConnectorReplication implements Replication {
 
   @Override
   public Link createConnectors() throws InterruptedException {
+    return register(source().beginLog());
+  }
+
+  @Override
+  public Link createConnectorsAfter(long baseRevision) throws InterruptedException {
+    continuesCopy = true;
+    return register(baseRevision);
+  }
+
+  private Link register(long baseRevision) throws InterruptedException {
     link =
         ConnectMirror.withNewId(wanted.pair(), wanted.from(), wanted.to(), false)
-            .startingAfter(source().beginLog());
+            .startingAfter(baseRevision);
     for (ConnectorRole role : PairConnectors.CREATION_ORDER) {
       workers.create(link, role);
     }
     return new Link(link.id(), link.baseRevision());
+  }
+
+  @Override
+  public Optional<ReverseLog> reserveReverseLog() throws InterruptedException {
+    Optional<ReverseLog> log = reverse == null ? Optional.empty() : logOf(reverse);
+    if (log.isPresent()) {
+      session.logNames().reserve();
+    }
+    return log;
+  }
+
+  @Override
+  public Optional<Replication.Continuation> continuation(long promotedAt)
+      throws InterruptedException {
+    Optional<ReverseLog> log = logOf(wanted);
+    return log.isEmpty()
+        ? Optional.empty()
+        : log.get().find(session.etcd(wanted.from()), promotedAt);
+  }
+
+  /** The result is empty if only the workers can resolve the settings of the log. */
+  private Optional<ReverseLog> logOf(ConnectMirror direction) throws InterruptedException {
+    ConnectorRole role = ConnectorRole.ETCD_SOURCE;
+    String onRestore = role.effectiveValue(direction.settings(role), EtcdConfig.ON_RESTORE);
+    String leases = role.effectiveValue(direction.settings(role), EtcdConfig.LEASES);
+    if (onRestore.contains("${") || leases.contains("${")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new ReverseLog(
+            session.site(direction, direction.to()),
+            direction.name(role),
+            onRestore.equals("fail"),
+            !leases.equals("false")));
   }
 
   private LogSource source() throws InterruptedException {
@@ -446,7 +509,7 @@ final class ConnectorReplication implements Replication {
         reconciler.run(new Goal.Healthy(handedOverAfter, restartedAt, session.timeout()), null);
     // A new copy has crossed the link. Otherwise the keys may be equal because the source is idle.
     // The probe comes this late so that no task with former settings can deliver it.
-    if (result.verdict() == Verdict.REACHED && update != null) {
+    if (result.verdict() == Verdict.REACHED && (update != null || continuesCopy)) {
       long sequence =
           SourceOffsets.sequenceOf(
               source().probe(),
@@ -454,7 +517,8 @@ final class ConnectorReplication implements Replication {
               link.baseRevision());
       result =
           reconciler.run(
-              new Goal.Delivered(sequence, session.timeout()), standby(applied, observedLink()));
+              new Goal.Delivered(sequence, session.timeout()),
+              standby(applied, continuesCopy ? workers.find(link) : observedLink()));
     }
     if (result.verdict() == Verdict.FAILED) {
       refuseFailures();
@@ -486,7 +550,13 @@ final class ConnectorReplication implements Replication {
     if (sending != null && sending.link().equals(link.id())) {
       found.putAll(sending.found());
     }
-    drain = new ConnectorDrain(workers, session.reconciler(link), link, found, session.timeout());
+    drainsUnusedLink =
+        !allowIncomplete && (drain == null || drainsUnusedLink) && awaitsFirstEntry();
+    Duration timeout =
+        drainsUnusedLink
+            ? Comparators.min(UNUSED_LINK_TIMEOUT, session.timeout())
+            : session.timeout();
+    drain = new ConnectorDrain(workers, session.reconciler(link), link, found, timeout);
     expectsQuiet = !drain.begin() && session.drainRequests().isQuiet();
     return !expectsQuiet;
   }
@@ -500,6 +570,15 @@ final class ConnectorReplication implements Replication {
                 .map(SourceOffsets::sequence)
                 .reduce(drain.findEndOfSourceTopic(), Math::max);
     Result result = drain.finish(standby(position, drain.found()), lastAtSource);
+    if (drainsUnusedLink && result.verdict() == Verdict.FAILED) {
+      if (!awaitsFirstEntry() || workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE) > 0) {
+        drainsUnusedLink = false;
+        return false; // There are entries after all, and they get the operator's whole timeout.
+      }
+      // The first entry creates the topic. Until then, the sink has no partition to report on.
+      result =
+          new Result(Verdict.UNVERIFIED, "the receivers have recorded no entry since the switch");
+    }
     if (expectsQuiet
         && result.verdict() != Verdict.FAILED
         && !session.drainRequests().staysQuiet()) {
@@ -522,6 +601,10 @@ final class ConnectorReplication implements Replication {
     }
     hasReportedDrain = true;
     return true;
+  }
+
+  private boolean awaitsFirstEntry() throws InterruptedException {
+    return session.site(wanted, wanted.to()).awaitsFirstEntry();
   }
 
   private void warnOfUnverifiedDrain(String reason) {

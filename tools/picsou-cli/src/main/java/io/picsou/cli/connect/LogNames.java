@@ -7,6 +7,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.snapshot.LogNameStore;
 import java.util.HashSet;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -71,9 +72,12 @@ final class LogNames {
     wasFree = previous.isEmpty();
     try {
       if (unreadable.isEmpty() && (wasFree || !isOwn(starting))) {
-        starting =
-            mirror.withLog(from, store(mirror, from).firstFree(from.name(), mirror.to().name()));
-        wasFree = true;
+        LogNameStore names = store(mirror, from);
+        String to = mirror.to().name();
+        Optional<String> begun =
+            names.begunFor(mirror.name(ConnectorRole.ETCD_SOURCE), from.name(), to);
+        wasFree = begun.isEmpty();
+        starting = mirror.withLog(from, wasFree ? names.firstFree(from.name(), to) : begun.get());
       }
     } catch (RsmException e) {
       unreadable.add(from);

@@ -1,6 +1,7 @@
 package io.picsou.cli.connect;
 
 import io.picsou.cli.connect.pair.ConnectMirror;
+import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
@@ -67,7 +68,11 @@ final class FakeConnectMirror implements AutoCloseable {
     String link = active.get(2).get(ConnectMirror.LINK);
     EtcdOffset position = positions.getOrDefault(link, EtcdOffset.START);
     try (EtcdLogReader reader =
-            EtcdLogReader.open(EtcdConfig.of(source).member(0), source.get("rsm.id"), position);
+            EtcdLogReader.open(
+                EtcdConfig.of(source).member(0),
+                source.get("rsm.id"),
+                link.substring(0, "a-to-b-".length()) + ConnectorRole.ETCD_SOURCE,
+                position);
         EtcdApplier applier =
             EtcdApplier.open(EtcdConfig.of(active.get(1)), source.get("rsm.id"))) {
       while (!stopped) {

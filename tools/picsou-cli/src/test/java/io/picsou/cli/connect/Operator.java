@@ -1,6 +1,7 @@
 package io.picsou.cli.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.cli.Picsou;
 import io.picsou.rsm.etcd.EtcdCluster;
@@ -10,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -18,9 +20,16 @@ public final class Operator {
   private static final Pattern STOP = Pattern.compile("Stop all clients of (\\w) now");
   private static final Pattern GO = Pattern.compile("Clients may write to (\\w) now");
 
+  /** Ends a command wherever it is, because no command catches an error. */
+  private static final class Interruption extends Error {
+    private static final long serialVersionUID = 1L;
+  }
+
   private final Path pair;
   private final MovingClients clients;
   private final Map<String, EtcdCluster> sides;
+  private Consumer<String> listener = line -> {};
+  private boolean movesClients = true;
 
   /**
    * @param pair the file that describes both sides
@@ -51,6 +60,30 @@ public final class Operator {
     return output.toString();
   }
 
+  /** Passes the output of later commands to a listener, on the thread that prints it. */
+  void listen(Consumer<String> next) {
+    listener = next;
+  }
+
+  /** Leaves the clients stopped after later promotions. */
+  void stopMovingClients() {
+    movesClients = false;
+  }
+
+  /** Runs a planned switch until it prints a text. */
+  void switchUntil(String to, String text) {
+    Consumer<String> before = listener;
+    listener =
+        before.andThen(
+            line -> {
+              if (line.contains(text)) {
+                listener = before;
+                throw new Interruption();
+              }
+            });
+    assertThatThrownBy(() -> connect(0, "failover", to)).isInstanceOf(Interruption.class);
+  }
+
   /** Reads each line as soon as it is there. */
   private final class Output extends StringWriter {
     private int read;
@@ -63,9 +96,10 @@ public final class Operator {
         clients.stop();
       }
       Matcher go = GO.matcher(news);
-      if (go.find()) {
+      if (go.find() && movesClients) {
         clients.writeTo(sides.get(go.group(1)));
       }
+      listener.accept(news);
     }
   }
 }

@@ -152,7 +152,8 @@ final class ActiveMirror implements AutoCloseable {
   /**
    * Replicates until the mirror is stopped, or until the target has reached this source revision.
    *
-   * @param newCopy whether the planner has just saved the target's keys and reset the checkpoint
+   * @param newCopy whether the planner has just written the checkpoint, for a new copy or after a
+   *     planned switch
    */
   void run(long goal, boolean newCopy) throws InterruptedException {
     chooseStart(newCopy);
@@ -297,7 +298,9 @@ final class ActiveMirror implements AutoCloseable {
       context.log(LIMITED_USER_MESSAGE);
     }
     if (newCopy) {
-      target.setHistory(new MirrorHistory(0, position(sample)));
+      // Only a copy reads the create revisions of the existing keys.
+      long newestCreated = stored.complete() ? MirrorHistory.UNKNOWN : 0;
+      target.setHistory(new MirrorHistory(newestCreated, position(sample)));
       return;
     }
     sourceVerified = !Collections.disjoint(stored.from(), settings.source().addresses());

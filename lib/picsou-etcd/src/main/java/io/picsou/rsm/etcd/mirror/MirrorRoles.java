@@ -12,15 +12,19 @@ import io.picsou.rsm.etcd.internal.failover.RefusedException;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.failover.RescueFile;
 import io.picsou.rsm.etcd.internal.failover.Site;
+import io.picsou.rsm.etcd.internal.planner.ClusterState;
+import io.picsou.rsm.etcd.internal.planner.Connectors;
 import io.picsou.rsm.etcd.internal.planner.Refusal;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Request.Consent;
 import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
+import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Connects a mirror to the planner, which decides whether the mirror may write to its target and
@@ -35,6 +39,9 @@ final class MirrorRoles implements Replication {
   private final LeaderLease leaderLease;
   private final Executor executor;
   private final CopyVerifier verifier;
+
+  /** Whether leases can expire in the target, which would look like foreign deletions. */
+  private boolean targetIsRejoining;
 
   MirrorRoles(
       MirrorSettings settings,
@@ -100,9 +107,15 @@ final class MirrorRoles implements Replication {
   }
 
   @Override
+  public Connectors observe(Step.Side sourceSide, ClusterState from, ClusterState to) {
+    targetIsRejoining = to.isRejoining();
+    return Connectors.UNMANAGED;
+  }
+
+  @Override
   public List<RequestOp> resetCheckpointOperations(long savedRevision) throws InterruptedException {
     KeyRange range = settings.range();
-    if (!settings.replace() && options.discardedEpoch() == 0) {
+    if (!settings.replace() && options.discardedEpoch() == 0 && !targetIsRejoining) {
       refuseForeignWrites();
     }
     return List.of(
@@ -110,6 +123,18 @@ final class MirrorRoles implements Replication {
             range.stateKeys().checkpoint(),
             ByteString.copyFromUtf8(initialCheckpoint(settings, source, leaderLease).toString())),
         Requests.put(range.stateKeys().scanned(), SinkKeys.revision(savedRevision)));
+  }
+
+  @Override
+  public Optional<Replication.Continuation> continuation(long promotedAt)
+      throws InterruptedException {
+    MirrorCheckpoint complete =
+        initialCheckpoint(settings, source, leaderLease)
+            .at(LastRevision.stored(promotedAt, null))
+            .copiedBelow(null);
+    return Optional.of(
+        new Replication.Continuation(
+            promotedAt, ByteString.copyFromUtf8(complete.toString()), /* hasLeases= */ true));
   }
 
   /**

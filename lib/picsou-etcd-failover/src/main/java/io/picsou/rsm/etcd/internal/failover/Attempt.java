@@ -32,6 +32,9 @@ final class Attempt implements AutoCloseable {
   /** This is null until {@link Step.CreateConnectors} has run. */
   private Replication.Link createdLink;
 
+  /** The base revision of the log that a {@link Step.Rejoin} continues, or 0. */
+  private long continuedBase;
+
   Attempt(Context context, Request request) {
     this.context = context;
     this.request = request;
@@ -50,6 +53,10 @@ final class Attempt implements AutoCloseable {
       return removeConnectors();
     } else if (step instanceof Step.Seed seed) {
       return context.seeder().seed(seed, observed.target().checkpoint(), createdLink);
+    } else if (step instanceof Step.Rejoin rejoin) {
+      return rejoin(rejoin);
+    } else if (step instanceof Step.FinishRejoin finish) {
+      return context.rejoiner().finish(finish, createdLink);
     } else if (step instanceof Step.ResumeConnectors) {
       return resumeConnectors();
     } else if (step instanceof Step.AwaitLastWrites) {
@@ -68,7 +75,10 @@ final class Attempt implements AutoCloseable {
     } else if (step instanceof Step.Validate validate) {
       replication.validate(validate.sourceSide());
     } else if (step instanceof Step.CreateConnectors) {
-      createdLink = replication.createConnectors();
+      createdLink =
+          continuedBase > 0
+              ? replication.createConnectorsAfter(continuedBase)
+              : replication.createConnectors();
     } else if (step instanceof Step.AwaitCopy) {
       catchUp.awaitCopy();
     } else if (!(step instanceof Step.Confirm)) {
@@ -98,6 +108,14 @@ final class Attempt implements AutoCloseable {
       store.markReadOnly();
       return Outcome.STALE;
     }
+  }
+
+  private Outcome rejoin(Step.Rejoin step) throws InterruptedException {
+    if (observed.forward().areManaged() && !lock.tryAcquire(Side.SOURCE, Side.TARGET)) {
+      return Outcome.STALE;
+    }
+    continuedBase = step.record().upstream().baseRevision();
+    return context.rejoiner().rejoin(step);
   }
 
   private Outcome removeConnectors() throws InterruptedException {

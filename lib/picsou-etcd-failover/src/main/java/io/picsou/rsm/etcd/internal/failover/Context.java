@@ -21,6 +21,7 @@ record Context(
     Observer observer,
     CatchUp catchUp,
     Seeder seeder,
+    Rejoiner rejoiner,
     PromotionCheck promotionCheck) {
 
   /**

@@ -53,6 +53,8 @@ public final class Executor {
       RescueFile rescue,
       Duration timeout) {
     this.observer = new Observer(source, target, replication, operator);
+    Seeder seeder =
+        new Seeder(source, target, observer.store(Side.TARGET), replication, operator, rescue);
     this.context =
         new Context(
             source,
@@ -62,7 +64,8 @@ public final class Executor {
             timeout,
             observer,
             new CatchUp(source, target, replication, operator, timeout),
-            new Seeder(source, target, observer.store(Side.TARGET), replication, operator, rescue),
+            seeder,
+            new Rejoiner(seeder),
             new PromotionCheck(target, observer, operator));
     this.explanations = new Explanations(source, target, operator);
   }
@@ -220,6 +223,10 @@ public final class Executor {
     context.operator().beginStep(CHECKING);
     Observation observed = observer.observe(request, drained);
     Plan plan = Planner.plan(observed, request);
+    if (!plan.steps().isEmpty() && plan.steps().get(0) instanceof Step.ProveEquality prove) {
+      observed = observed.with(context.rejoiner().prove(prove, observed.source()));
+      plan = Planner.plan(observed, request);
+    }
     if (!plan.steps().isEmpty() && plan.steps().get(0) instanceof Step.Compare compare) {
       observed = observed.with(observer.compare(compare.side(), compare.baseline()));
       plan = Planner.plan(observed, request);

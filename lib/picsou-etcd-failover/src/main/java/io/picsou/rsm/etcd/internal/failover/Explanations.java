@@ -357,6 +357,9 @@ record Explanations(Site source, Site target, Operator operator) {
     } else if (step instanceof Step.Seed) {
       return "make %s a standby, and copy %s from %s"
           .formatted(targetName(), source.scope(), sourceName());
+    } else if (step instanceof Step.Rejoin) {
+      return "make %s a standby that continues from the promotion of %s"
+          .formatted(targetName(), sourceName());
     } else if (step instanceof Step.ResumeConnectors) {
       return "start the connectors that do not run";
     } else if (step instanceof Step.AwaitCopy) {

@@ -64,11 +64,7 @@ final class KeyComparison {
 
   private Page.Reader reader(Site site, KeyPages pages, long revision, boolean keysOnly) {
     return pages.at(
-        revision,
-        site.scope().keys().without(site.reserved().prefixes()),
-        keysOnly,
-        site.root().size(),
-        this::isReplicated);
+        revision, site.replicatedKeys(), keysOnly, site.root().size(), this::isReplicated);
   }
 
   private boolean isReplicated(ByteString suffix) {

@@ -16,10 +16,10 @@ import java.util.List;
 /** The requests of a command to the etcd cluster that a link's log is read from. */
 public record LogSource(EtcdCaller etcd, SinkKeys keys) implements Replication.Primary {
   /** As the value of the snapshot marker, this requests a snapshot. */
-  private static final ByteString BEGIN = ByteString.copyFromUtf8("begin");
+  static final ByteString BEGIN = ByteString.copyFromUtf8("begin");
 
   /** Sources skip a backlog of twice this size. The other half is for writes during a handover. */
-  private static final long MAX_REPLAY = ClusterWatch.MAX_LAG_REVISIONS / 2;
+  static final long MAX_REPLAY = ClusterWatch.MAX_LAG_REVISIONS / 2;
 
   /** Requests the first snapshot of a new log, and returns the log's base revision. */
   public long beginLog() throws InterruptedException {

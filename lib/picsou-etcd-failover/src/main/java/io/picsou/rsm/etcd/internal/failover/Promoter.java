@@ -1,6 +1,9 @@
 package io.picsou.rsm.etcd.internal.failover;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
+import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.RoleStore.StoredRecord;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
@@ -13,7 +16,9 @@ import io.picsou.rsm.etcd.internal.promotion.Standby;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Runs the steps of one {@link Attempt} that turn the target into the primary. Not thread-safe. */
 final class Promoter {
@@ -122,11 +127,39 @@ final class Promoter {
       operator.say("This command no longer owns the promotion of %s.".formatted(target.name()));
       return Outcome.STALE;
     }
-    long promotedAt = RoleStore.header(target).getRevision();
+    try {
+      Optional<ReverseLog> log = context.replication().reserveReverseLog();
+      if (log.isPresent()) {
+        return recordPrimaryWithLog(standby, log.get());
+      }
+    } catch (RsmException e) {
+      if (e.retriable()) {
+        throw e;
+      }
+      operator.say("warning: The old primary will need a new copy: " + e.getMessage());
+    }
+    return recordPrimary(RoleStore.header(target).getRevision(), Promotion.cleanup(standby));
+  }
+
+  private Outcome recordPrimaryWithLog(Standby standby, ReverseLog log)
+      throws InterruptedException {
+    // If the ownership is lost, the second transaction fails as well.
+    TxnRequest clear =
+        TxnRequest.newBuilder()
+            .addAllCompare(ownership.conditions())
+            .addSuccess(log.clearOperation())
+            .build();
+    long promotedAt = target.etcd().call("beginning a log", clear).getHeader().getRevision();
+    List<RequestOp> operations = new ArrayList<>(Promotion.cleanup(standby));
+    operations.addAll(log.beginOperations(promotedAt));
+    return recordPrimary(promotedAt, operations);
+  }
+
+  private Outcome recordPrimary(long promotedAt, List<RequestOp> operations)
+      throws InterruptedException {
     RoleRecord primary =
         promoting.withRole(Role.PRIMARY).withBranch(promoting.branch().withPromotedAt(promotedAt));
     return Outcome.doneIf(
-        targetStore.write(
-            target.etcd(), primary, ownership.conditions(), Promotion.cleanup(standby)));
+        targetStore.write(target.etcd(), primary, ownership.conditions(), operations));
   }
 }

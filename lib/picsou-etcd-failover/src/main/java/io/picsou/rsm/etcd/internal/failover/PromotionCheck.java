@@ -87,7 +87,7 @@ final class PromotionCheck {
     return new Standby(
         target.config(),
         checkpointKey,
-        target.scope().keys().without(target.reserved().prefixes()),
+        target.replicatedKeys(),
         position,
         revision,
         planned ? RoleStore.header(observer.reachableSource()).getRevision() : 0,

@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd.internal.failover;
 
+import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Connectors;
@@ -8,6 +9,7 @@ import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Performs the steps of a plan that depend on how keys are replicated, which is either by a mirror
@@ -21,8 +23,10 @@ import java.util.List;
  *   <li>For a new copy: {@link #validate}, {@link #removeConnectors}, {@link #createConnectors},
  *       {@link #resetCheckpointOperations}, {@link #resumeConnectors}, {@link #checkRunning}
  *       repeatedly, and {@link #requireRunning}.
- *   <li>For a planned switch: {@link #validate}, {@link #resumeConnectors}, and {@link
- *       #checkRunning} repeatedly.
+ *   <li>For a planned switch: {@link #validate}, {@link #resumeConnectors}, {@link #checkRunning}
+ *       repeatedly, and {@link #reserveReverseLog}.
+ *   <li>For the way back after it: {@link #continuation}, and then as for a new copy, with {@link
+ *       #createConnectorsAfter} and without a reset of the checkpoint.
  *   <li>For a promotion without the source: {@link #beginDrain}, {@link #finishDrain}, and {@link
  *       #removeConnectors}.
  * </ul>
@@ -41,6 +45,15 @@ public interface Replication {
    * @param baseRevision the source revision just before the link's first entry
    */
   record Link(String id, long baseRevision) {}
+
+  /**
+   * The point from which replication can continue a promotion of its source.
+   *
+   * @param revision a revision of the source at which no client had written yet
+   * @param checkpoint the value of the checkpoint of a complete copy at that revision
+   * @param hasLeases whether leases are replicated
+   */
+  record Continuation(long revision, ByteString checkpoint, boolean hasLeases) {}
 
   /** What a handover needs of the primary's etcd cluster. */
   interface Primary {
@@ -95,6 +108,21 @@ public interface Replication {
   /** Registers stopped connectors for a new link from the source to the target. */
   default Link createConnectors() throws InterruptedException {
     throw new UnsupportedOperationException("this command does not manage connectors");
+  }
+
+  /** Like {@link #createConnectors}, for a log that has begun already. */
+  default Link createConnectorsAfter(long baseRevision) throws InterruptedException {
+    throw new UnsupportedOperationException("this command does not manage connectors");
+  }
+
+  /** Reserves the name of the log that the end of a promotion is to begin, if there is one. */
+  default Optional<ReverseLog> reserveReverseLog() throws InterruptedException {
+    return Optional.empty();
+  }
+
+  /** Returns how to continue from the promotion that has ended at a revision of the source. */
+  default Optional<Continuation> continuation(long promotedAt) throws InterruptedException {
+    return Optional.empty();
   }
 
   /**

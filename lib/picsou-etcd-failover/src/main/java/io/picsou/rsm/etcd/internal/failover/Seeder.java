@@ -62,15 +62,26 @@ record Seeder(
     List<RequestOp> operations =
         new ArrayList<>(replication.resetCheckpointOperations(savedRevision));
     operations.add(Requests.delete(CopyAge.key(target.config(), target.checkpointKey())));
-    contents.records().stream()
-        .filter(each -> !each.key().equals(target.recordKey()))
-        .forEach(each -> operations.add(removeFromScope(each)));
-    Compare checkpointUnchanged = Requests.notWrittenAfter(target.checkpointKey(), savedRevision);
-    if (!targetStore.write(target.etcd(), record, List.of(checkpointUnchanged), operations)) {
+    if (!writeStandby(record, contents, operations)) {
       return Outcome.STALE;
     }
     operator.say("Copying %s to %s.".formatted(source.name(), target.name()));
     return Outcome.DONE;
+  }
+
+  /**
+   * Makes a record the only one for the target's keys, together with the operations on its
+   * checkpoint. Returns false if a role or the checkpoint has changed since the contents were read.
+   */
+  boolean writeStandby(RoleRecord record, Contents contents, List<RequestOp> checkpointOperations)
+      throws InterruptedException {
+    List<RequestOp> operations = new ArrayList<>(checkpointOperations);
+    contents.records().stream()
+        .filter(each -> !each.key().equals(target.recordKey()))
+        .forEach(each -> operations.add(removeFromScope(each)));
+    Compare checkpointUnchanged =
+        Requests.notWrittenAfter(target.checkpointKey(), contents.state().revision());
+    return targetStore.write(target.etcd(), record, List.of(checkpointUnchanged), operations);
   }
 
   /**

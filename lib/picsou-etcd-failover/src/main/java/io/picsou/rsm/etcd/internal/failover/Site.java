@@ -7,8 +7,10 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.MirrorKeys;
 import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.List;
 
@@ -99,13 +101,43 @@ public record Site(
     return ReservedKeys.of(config.appliedPrefix());
   }
 
+  /** Returns the keys of the scope, without those that Picsou keeps its state in. */
+  KeyIntervals replicatedKeys() {
+    return scope.keys().without(reserved().prefixes());
+  }
+
+  /** Returns the key that records up to which revision foreign writes were looked for. */
+  ByteString scannedKey() {
+    return isMirror() ? new MirrorKeys(root).scanned() : sinkKeys().scanned();
+  }
+
+  /** Reads whether the cluster has rejoined after a switch, and its sink has not written since. */
+  public boolean awaitsFirstEntry() throws InterruptedException {
+    return etcd.get("reading the link", sinkKeys().link(), 0).getModRevision()
+        > checkpointWrittenAt();
+  }
+
+  /** Returns the operations that make the keys up to a revision a complete copy at a checkpoint. */
+  List<RequestOp> adoptOperations(ByteString checkpoint, String link, long revision) {
+    return isMirror()
+        ? List.of(
+            Requests.put(checkpointKey, checkpoint),
+            Requests.put(scannedKey(), SinkKeys.revision(revision)))
+        : sinkOperations(checkpoint, SinkKeys.COMPLETE, link, revision);
+  }
+
   /** Returns the {@link Replication#resetCheckpointOperations} of a sink. */
   public List<RequestOp> resetSinkOperations(String link, long savedRevision) {
+    return sinkOperations(SinkCheckpoint.encode(0), SinkKeys.INCOMPLETE, link, savedRevision);
+  }
+
+  private List<RequestOp> sinkOperations(
+      ByteString checkpoint, ByteString state, String link, long savedRevision) {
     SinkKeys keys = sinkKeys();
     return List.of(
-        Requests.put(keys.checkpoint(), ByteString.copyFromUtf8("0")),
+        Requests.put(keys.checkpoint(), checkpoint),
         Requests.put(keys.link(), new LinkId(link).value()),
-        Requests.put(keys.state(), SinkKeys.INCOMPLETE),
+        Requests.put(keys.state(), state),
         Requests.put(keys.adopted(), SinkKeys.revision(savedRevision)),
         Requests.put(keys.scanned(), SinkKeys.revision(savedRevision)),
         Requests.delete(keys.foreignKeys()));

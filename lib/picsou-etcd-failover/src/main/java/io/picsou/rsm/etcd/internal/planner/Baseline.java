@@ -54,6 +54,12 @@ public record Baseline(long primaryRevision, Branch branch, History history, Del
       return afterRestore(primary, other);
     }
     Deletions deletions = Deletions.between(primary, other, false);
+    if (standby && other.isRejoining()) {
+      // It has applied nothing since the promotion, but its leased keys were written again.
+      Branch rejoined =
+          new Branch(other.checkpoint().writtenAt(), 0, other.checkpoint().revision(), false);
+      return new Baseline(0, rejoined, History.UNKNOWN, deletions);
+    }
     if (primary.hasReplaced(other) && !primary.record().branch().incomplete()) {
 
       return new Baseline(0, primary.record().branch(), historyOf(other, primary), deletions);

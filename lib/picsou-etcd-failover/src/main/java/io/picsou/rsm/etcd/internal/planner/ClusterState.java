@@ -38,6 +38,9 @@ public record ClusterState(
       new ClusterState(
           Access.UNREACHABLE, "", List.of(), 0, Scope.ALL, ByteString.EMPTY, List.of(), null);
 
+  /** The recorded link of a standby that has no connectors. No link has this ID. */
+  static final String NO_LINK = "-";
+
   /** What the command can do with the role record. */
   public enum Access {
     UNREACHABLE,
@@ -173,6 +176,14 @@ public record ClusterState(
             && record().role() == Role.STANDBY
             && (checkpoint == null || checkpoint.key().equals(record().upstream().checkpoint()));
     return describes ? record().upstream() : Upstream.NONE;
+  }
+
+  /**
+   * Returns whether a {@link Step.Rejoin} is unfinished. The copy is complete and can be promoted,
+   * but some of its keys may still have leases, which can expire.
+   */
+  public boolean isRejoining() {
+    return hasOwnCheckpoint() && upstream().link().equals(NO_LINK) && upstream().baseRevision() > 0;
   }
 
   /** Returns whether the checkpoint belongs to the mirror or sink that the command is about. */

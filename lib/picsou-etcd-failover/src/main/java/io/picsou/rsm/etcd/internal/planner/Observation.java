@@ -11,6 +11,7 @@ import io.picsou.rsm.etcd.internal.records.Ancestry.Promotion;
  * @param forward the connectors from the source to the target
  * @param reverse the connectors from the target to the source
  * @param differences the result of {@link Step.Compare}, or null before that step
+ * @param equality the result of {@link Step.ProveEquality}
  * @param drained whether {@link Step.Drain} has run
  * @param upstreamIsLive whether a third cluster is known to be replicating to the source. It is
  *     observed only for a switch
@@ -22,13 +23,43 @@ public record Observation(
     Connectors forward,
     Connectors reverse,
     Differences differences,
+    Equality equality,
     boolean drained,
     boolean upstreamIsLive,
     String nonce) {
 
+  /** Creates an observation in which the equality of the clusters is unchecked. */
+  public Observation(
+      ClusterState source,
+      ClusterState target,
+      Connectors forward,
+      Connectors reverse,
+      Differences differences,
+      boolean drained,
+      boolean upstreamIsLive,
+      String nonce) {
+    this(
+        source,
+        target,
+        forward,
+        reverse,
+        differences,
+        Equality.UNCHECKED,
+        drained,
+        upstreamIsLive,
+        nonce);
+  }
+
+  /** Returns this observation with the result of a proof added. */
+  public Observation with(Equality result) {
+    return new Observation(
+        source, target, forward, reverse, differences, result, drained, upstreamIsLive, nonce);
+  }
+
   /** Returns this observation with the result of a comparison added. */
   public Observation with(Differences found) {
-    return new Observation(source, target, forward, reverse, found, drained, upstreamIsLive, nonce);
+    return new Observation(
+        source, target, forward, reverse, found, equality, drained, upstreamIsLive, nonce);
   }
 
   /** Returns the highest revision that clients are known to have been able to see, or 0. */

@@ -1,5 +1,7 @@
 package io.picsou.rsm.etcd.internal.planner;
 
+import static io.picsou.rsm.etcd.internal.planner.ClusterState.NO_LINK;
+
 import io.picsou.rsm.etcd.internal.planner.ClusterState.Access;
 import io.picsou.rsm.etcd.internal.planner.Request.Consent;
 import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
@@ -16,11 +18,9 @@ import java.util.List;
 
 /**
  * Plans replication from a source to a target: first whether data may flow in that direction, then
- * whether to resume from the checkpoint or to make a new copy.
+ * whether to resume from the checkpoint, to continue from a planned switch, or to make a new copy.
  */
 final class ReplicationPlanner {
-  /** The recorded link of a standby whose connectors are gone. No link has this ID. */
-  private static final String NO_LINK = "-";
 
   private final Observation observed;
   private final Request.Replicate request;
@@ -80,7 +80,13 @@ final class ReplicationPlanner {
     if (refusal != null) {
       return Plan.refuse(refusal);
     }
-    if (!canResume()) {
+    if (mayRejoin() && observed.equality() != Equality.UNPROVEN) {
+      long promotedAt = source.record().branch().promotedAt();
+      return observed.equality() == Equality.PROVEN
+          ? rejoin(promotedAt)
+          : Plan.of(new Step.ProveEquality(promotedAt));
+    }
+    if (target.isRejoining() || !canResume()) {
       return newCopy();
     }
     if (request.consent() != Consent.REPLACE) {
@@ -198,6 +204,56 @@ final class ReplicationPlanner {
       steps.add(new Step.ResumeConnectors());
       steps.add(new Step.AwaitCopy());
     }
+    return Plan.of(steps);
+  }
+
+  /**
+   * Returns whether the records show that a planned switch has moved these keys from the target to
+   * the source, and that nothing was replicated since.
+   */
+  private boolean mayRejoin() {
+    if (source.role() != Role.PRIMARY
+        || !hasRecordOfSameKeys(source)
+        || !hasRecordOfSameKeys(target)
+        || !target.promotedRanges().isEmpty()) {
+      return false;
+    }
+    long promotedAt = source.record().branch().promotedAt();
+    if (target.isRejoining()) {
+      return (request.trigger() == Trigger.START || request.trigger() == Trigger.CATCH_UP)
+          && targetFollowsSource
+          && target.upstream().baseRevision() == promotedAt
+          && !sourceWasRestored()
+          && !sourceIsOutdated();
+    }
+    return request.trigger() == Trigger.START
+        && promotedAt > 0
+        && Baseline.between(source, target).history() == Baseline.History.INTACT
+        && !sourceIsOutdated();
+  }
+
+  private static boolean hasRecordOfSameKeys(ClusterState cluster) {
+    return cluster.record() != null && cluster.record().scope().isSameAs(cluster.scope());
+  }
+
+  /** The target rejoins before any connector changes, because its leases expire until then. */
+  private Plan rejoin(long promotedAt) {
+    List<Step> steps = new ArrayList<>();
+    if (connectors.areManaged()) {
+      steps.add(new Step.Validate(Side.SOURCE));
+    }
+    recordSource(steps);
+    steps.add(new Step.Rejoin(standbyRecord(NO_LINK, promotedAt)));
+    Step finish = new Step.FinishRejoin(standbyRecord("", 0));
+    steps.addAll(
+        connectors.areManaged()
+            ? List.of(
+                new Step.RemoveConnectors(),
+                new Step.CreateConnectors(),
+                finish,
+                new Step.ResumeConnectors(),
+                new Step.AwaitCopy())
+            : List.of(finish));
     return Plan.of(steps);
   }
 

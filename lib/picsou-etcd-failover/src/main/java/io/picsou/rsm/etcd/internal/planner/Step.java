@@ -20,6 +20,12 @@ public sealed interface Step {
   record Compare(Side side, Baseline baseline) implements Step {}
 
   /**
+   * Compares the target with the source as it was at the end of its promotion, without changing
+   * anything. The request is then planned again with the {@link Equality}.
+   */
+  record ProveEquality(long promotedAt) implements Step {}
+
+  /**
    * Asks the workers whether they would accept the connectors. Changes nothing.
    *
    * @param sourceSide the side that the connectors read from
@@ -39,7 +45,10 @@ public sealed interface Step {
   /** Removes the pair's connectors from all reachable workers. */
   record RemoveConnectors() implements Step {}
 
-  /** Registers the connectors of a new link in the stopped state. */
+  /**
+   * Registers the connectors of a new link in the stopped state. After a {@link Rejoin}, they read
+   * the log that the promotion has begun. Otherwise a new log begins now.
+   */
   record CreateConnectors() implements Step {}
 
   /**
@@ -49,6 +58,16 @@ public sealed interface Step {
    * @param consented whether the step may continue if it finds diverged writes
    */
   record Seed(RoleRecord record, Baseline baseline, boolean consented) implements Step {}
+
+  /**
+   * Turns an old primary into a complete standby. The first transaction writes the record, and a
+   * checkpoint at the end of the source's promotion. Further ones replace its leases by lease
+   * records. The target {@link ClusterState#isRejoining} until {@link FinishRejoin}.
+   */
+  record Rejoin(RoleRecord record) implements Step {}
+
+  /** Writes the standby's record with the new link, if any. Only then may replication start. */
+  record FinishRejoin(RoleRecord record) implements Step {}
 
   /** Updates the connectors' configuration, and starts those that are stopped or have failed. */
   record ResumeConnectors() implements Step {}
@@ -73,6 +92,9 @@ public sealed interface Step {
   /** Fails unless the source still equals the fenced target. Changes nothing. */
   record VerifySource() implements Step {}
 
-  /** Prepares the target for clients, and records it as the primary. */
+  /**
+   * Prepares the target for clients, and records it as the primary. In a switch with connectors,
+   * the same transaction begins the log of the reverse link.
+   */
   record FinishPromotion() implements Step {}
 }

@@ -43,6 +43,12 @@ final class ModelCluster {
   /** Whether connectors that read this cluster have left their keys in it. */
   boolean knowsLog;
 
+  /** The base revision of a log that a switch has begun and no source has read, or 0. */
+  long begunLog;
+
+  /** The replicated keys at the end of the last promotion, or null if that is compacted. */
+  Map<String, String> atPromotion;
+
   /** Whether a source connector has recorded that this cluster was restored from a backup. */
   boolean restored;
 
@@ -67,6 +73,8 @@ final class ModelCluster {
     copy.checkpoint = checkpoint;
     copy.knowsLog = knowsLog;
     copy.restored = restored;
+    copy.begunLog = begunLog;
+    copy.atPromotion = atPromotion;
     copy.lostHistory = lostHistory;
     copy.servesClients = servesClients;
     return copy;
@@ -101,6 +109,8 @@ final class ModelCluster {
         + revision
         + keys
         + record
-        + checkpoint;
+        + checkpoint
+        + begunLog
+        + atPromotion;
   }
 }

@@ -45,6 +45,8 @@ final class ModelCommand {
   private final boolean managesConnectors;
 
   private String createdLink = "";
+  private boolean hasRejoined;
+  private long provenAt;
 
   /** The state that a refusal must leave. Draining only lets replication proceed. */
   private String beforeRefusal;
@@ -81,7 +83,7 @@ final class ModelCommand {
 
   private Outcome execute(Observer observer) {
     Observation observed = observe(false);
-    for (int round = 0; round < 3; round++) {
+    for (int round = 0; round < 4; round++) {
       Plan plan = Planner.plan(observed, request);
       if (plan.refusal() != null) {
         return Outcome.REFUSED;
@@ -89,6 +91,8 @@ final class ModelCommand {
       Step first = plan.steps().isEmpty() ? null : plan.steps().get(0);
       if (first instanceof Step.Compare compare) {
         observed = observed.with(compare(compare.side(), compare.baseline(), value -> {}));
+      } else if (first instanceof Step.ProveEquality prove) {
+        observed = observed.with(prove(prove.promotedAt()));
       } else if (first instanceof Step.Drain) {
         drain();
         beforeRefusal = pair.toString();
@@ -147,11 +151,16 @@ final class ModelCommand {
       require(!pair.invalidSettings, "4: the workers refuse connectors after others were removed");
       require(pair.links[from].equals(Link.NONE), "connectors are created twice");
       source().knowsLog = true;
+      source().begunLog = hasRejoined ? source().begunLog : 0;
       source().restored = false;
       createdLink = "link" + pair.ids;
       pair.links[from] = new Link(createdLink, true, true, false, null);
     } else if (step instanceof Step.Seed seed) {
       return seed(seed);
+    } else if (step instanceof Step.Rejoin rejoin) {
+      return rejoin(rejoin.record());
+    } else if (step instanceof Step.FinishRejoin finish) {
+      finishRejoin(finish.record());
     } else if (step instanceof Step.ResumeConnectors) {
       resumeConnectors();
     } else if (step instanceof Step.AwaitCopy || step instanceof Step.AwaitLastWrites) {
@@ -163,6 +172,11 @@ final class ModelCommand {
     } else if (step instanceof Step.FinishPromotion) {
       Branch branch = target().record.branch();
       long promotedAt = target().revision;
+      if (managesConnectors && request instanceof Request.Switch) {
+        target().begunLog = promotedAt;
+        target().knowsLog = true;
+        target().restored = false;
+      }
       promote(target().record.withRole(Role.PRIMARY).withBranch(branch.withPromotedAt(promotedAt)));
     }
     return true;
@@ -186,6 +200,7 @@ final class ModelCommand {
 
   private void promote(RoleRecord primary) {
     target().write(primary);
+    target().atPromotion = target().content(prefix);
     // A promotion that cannot see a later epoch of the other side is outranked by it.
     target().servesClients = source().record == null || source().record.epoch() <= primary.epoch();
     source().servesClients = false;
@@ -209,6 +224,7 @@ final class ModelCommand {
         link.id().equals(target().checkpoint.link()), "a link resumes from another's checkpoint");
     require(!source().restored, "connectors are resumed although their source was restored");
     pair.links[from] = link.running(true);
+    source().begunLog = 0;
   }
 
   private void drain() {
@@ -222,6 +238,11 @@ final class ModelCommand {
   }
 
   private boolean awaitCopy() {
+    require(
+        pair.connectors
+            || !(request instanceof Request.Replicate)
+            || !pair.observe(1 - from, prefix).isRejoining(),
+        "a mirror runs while leases can still expire in its target");
     if (!pair.connectors) {
       pair.apply(target(), source().revision, source().content(prefix), prefix, true);
     } else if (pair.links[from].running()) {
@@ -269,6 +290,41 @@ final class ModelCommand {
             target().revision,
             savedRevision);
     return true;
+  }
+
+  private Equality prove(long promotedAt) {
+    provenAt = target().revision;
+    boolean hasLog = !pair.connectors || source().begunLog == promotedAt;
+    return hasLog && target().content(prefix).equals(source().atPromotion)
+        ? Equality.PROVEN
+        : Equality.UNPROVEN;
+  }
+
+  private boolean rejoin(RoleRecord record) {
+    require(provenAt > 0, "a cluster rejoins without a proof");
+    require(!target().servesClients, "a promoted cluster is overwritten");
+    hasRejoined = true;
+    target().write(record);
+    target().checkpoint =
+        new Position(
+            record.upstream().link(),
+            true,
+            record.upstream().baseRevision(),
+            source().atPromotion,
+            target().revision,
+            provenAt);
+    return !ModelPair.hasForeignWrites(target(), prefix);
+  }
+
+  private void finishRejoin(RoleRecord record) {
+    Position old = target().checkpoint;
+    require(
+        !pair.connectors || source().begunLog == old.revision(),
+        "6: the log does not begin at the checkpoint");
+    target().write(record.withUpstream(record.upstream().withLink(createdLink, 0)));
+    target().checkpoint =
+        new Position(
+            createdLink, true, old.revision(), old.content(), old.writtenAt(), old.ownedUpTo());
   }
 
   private void fence(RoleRecord record) {

@@ -119,6 +119,7 @@ final class ModelPair {
   void restore(int side) {
     sides[side].keys.remove("in/1");
     sides[side].restored = true;
+    sides[side].begunLog = 0;
     sides[side].lostHistory = true;
     promised.retainAll(values());
     links[side] = links[side].running(false);

@@ -27,9 +27,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Explores every sequence of events up to a length, breadth first, from an empty pair, a healthy
  * pair, a pair of a release without role records, and a pair after each kind of failover. An event
  * is any command on either side, complete or interrupted after any step; a client write; a lost or
- * returning cluster or Connect cluster; a wiped or restored primary or standby; entries that reach
- * a topic, or are applied from it; stopped, removed or refused connectors; or a second pair. {@code
- * -Dpicsou.depth} sets the length. The invariants are:
+ * returning cluster or Connect cluster; a compaction; a wiped or restored primary or standby;
+ * entries that reach a topic, or are applied from it; stopped, removed or refused connectors; or a
+ * second pair. {@code -Dpicsou.depth} sets the length. The invariants are:
  *
  * <ol>
  *   <li>Every acknowledged write is in a cluster or a rescue file, unless a client replaced it.
@@ -85,6 +85,39 @@ class PlannerModelTest {
         .hasMessageContainingAll("received entries are dropped", "a is wiped");
   }
 
+  @ParameterizedTest(name = "connectors: {0}")
+  @ValueSource(booleans = {false, true})
+  void theOldPrimaryCanBePromotedAtEachStepOfTheReversal(boolean connectors) {
+    ModelPair empty = new ModelPair(connectors);
+    empty.put(0, "in/1");
+    ModelPair pair = after(after(empty, 0, START), 0, new Request.Switch());
+    pair.put(1, "in/1");
+    List<ModelPair> interrupted = statesOfRejoin(pair);
+    assertThat(interrupted).anyMatch(each -> each.observe(0, SCOPE).isRejoining());
+    for (ModelPair each : interrupted) {
+      statesOfRejoin(each.copy());
+      ModelPair compacted = each.copy();
+      compacted.sides[1].atPromotion = null;
+      assertThat(isHealthy(after(compacted, 1, START), 1)).isTrue();
+      each.sides[1].up = false;
+      each.sides[1].workersUp = false;
+      assertThat(after(each, 1, LOST).sides[0].servesClients).isTrue();
+    }
+  }
+
+  /** Reverses replication without a new copy, and returns the state before each step. */
+  private static List<ModelPair> statesOfRejoin(ModelPair pair) {
+    List<ModelPair> states = new ArrayList<>();
+    new ModelCommand(pair, 1, START, SCOPE, true)
+        .run(
+            (step, command) -> {
+              assertThat(step).isNotInstanceOf(Step.Seed.class);
+              states.add(pair.copy());
+            });
+    assertThat(isHealthy(pair, 1)).isTrue();
+    return states;
+  }
+
   private void explore(boolean connectors, ModelPair.OldRule oldRule) {
     addInitialStates(connectors, oldRule);
     for (int depth = 0; depth < DEPTH; depth++) {
@@ -114,6 +147,9 @@ class PlannerModelTest {
         "clients have switched to b",
         after(after(healthy, 0, new Request.Switch()), 1, START));
 
+    ModelPair switched = after(healthy, 0, new Request.Switch());
+    switched.put(1, "in/1");
+    add(null, "a is demoted, and b has a write", switched);
     ModelPair relinked = after(healthy, 0, NEW_COPY);
     relinked.backup = healthy.sides[1];
     relinked.put(0, "in/a");
@@ -162,6 +198,7 @@ class PlannerModelTest {
       event(node, "a client overwrites a key in " + name, pair -> pair.put(side, "in/1"));
       event(node, "a client adds a key to " + name, pair -> pair.put(side, "in/" + name));
       event(node, name + " is wiped", pair -> pair.wipe(side));
+      event(node, name + " is compacted", pair -> pair.sides[side].atPromotion = null);
     }
     if (!node.pair().connectors) {
       return;
@@ -218,7 +255,9 @@ class PlannerModelTest {
             if (writer < 0) {
               interrupt(node, event + ", killed before " + step, step, command, from);
             }
-            if (step instanceof Step.Seed || step instanceof Step.Fence) {
+            if (step instanceof Step.Seed
+                || step instanceof Step.Rejoin
+                || step instanceof Step.Fence) {
               raced[0] = true;
               if (writer >= 0 && pair.sides[writer].up) {
                 pair.put(writer, "in/1");

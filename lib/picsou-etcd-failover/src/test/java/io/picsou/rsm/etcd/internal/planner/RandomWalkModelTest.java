@@ -49,10 +49,12 @@ class RandomWalkModelTest {
   void noWalkViolatesAnInvariant() {
     Set<Refusal> refusals = EnumSet.noneOf(Refusal.class);
     Map<String, Walk> shortest = new TreeMap<>();
+    int rejoins = 0;
     for (int seed = 0; seed < WALKS; seed++) {
       Walk walk = new Walk(seed, refusals);
       try {
         walk.run();
+        rejoins += walk.world.rejoins;
       } catch (AssertionError | RuntimeException e) {
         String kind = e.toString().replaceAll(" \\d+ of \\S+", "");
         shortest.merge(
@@ -62,6 +64,7 @@ class RandomWalkModelTest {
     assertThat(shortest.entrySet().stream().map(each -> each.getKey() + "\n" + each.getValue()))
         .as("the shortest walk for each violation")
         .isEmpty();
+    assertThat(rejoins).isGreaterThan(WALKS / 20);
     assertThat(refusals)
         .contains(
             Refusal.SPLIT_BRAIN,
@@ -121,10 +124,21 @@ class RandomWalkModelTest {
       for (WalkCluster standby : world.clusters.subList(1, 2 + random.nextInt(2))) {
         prefixes.forEach(prefix -> runAlone(mirror(first, standby, prefix, Consent.NONE)));
       }
+      if (random.nextInt(4) == 0) {
+        switchAndBeginReversal(first, world.clusters.get(1));
+      }
       for (int left = random.nextInt(MAX_EVENTS); left > 0; left--) {
         event(pick(world.clusters));
       }
       recover();
+    }
+
+    /** Later events advance the mirror in the other direction, or kill it after any step. */
+    private void switchAndBeginReversal(WalkCluster from, WalkCluster to) {
+      for (String prefix : promotable(to)) {
+        runAlone(new Arguments(from, to, prefix, new Request.Switch(), Set.of()));
+        running.add(new WalkCommand(world, mirror(to, from, prefix, Consent.NONE)));
+      }
     }
 
     private void event(WalkCluster cluster) {
@@ -218,7 +232,10 @@ class RandomWalkModelTest {
       for (String prefix : List.copyOf(target.checkpoints.keySet())) {
         String address = target.checkpoints.get(prefix).address();
         for (WalkCluster source : world.clusters) {
-          if (source.up && source.address.equals(address) && !source.equals(target)) {
+          if (source.up
+              && source.address.equals(address)
+              && !target.observe(prefix, Access.WRITABLE).isRejoining()
+              && !source.equals(target)) {
             int limit = 1 + random.nextInt(WalkWorld.KEYS.size());
             events.add(
                 "the mirror of '%s' from %s to %s copies up to %d keys"

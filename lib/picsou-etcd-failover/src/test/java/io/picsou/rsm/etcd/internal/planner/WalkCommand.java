@@ -65,6 +65,9 @@ final class WalkCommand {
   private long sourceObservedAt;
   private long targetObservedAt;
 
+  /** The checkpoint that the last proof of equality allows, or null. */
+  private WalkCluster.Position proven;
+
   /** The last plan, and what it was made from. */
   Plan plan;
 
@@ -118,6 +121,10 @@ final class WalkCommand {
             /* upstreamIsLive= */ hasLiveUpstream(),
             "n" + world.nextId());
     plan = Planner.plan(observed, request);
+    if (!plan.steps().isEmpty() && plan.steps().get(0) instanceof Step.ProveEquality prove) {
+      observed = observed.with(prove(prove.promotedAt()));
+      plan = Planner.plan(observed, request);
+    }
     if (!plan.steps().isEmpty() && plan.steps().get(0) instanceof Step.Compare compare) {
       observed = observed.with(compare(compare.side(), compare.baseline(), (key, verdict) -> {}));
       plan = Planner.plan(observed, request);
@@ -171,8 +178,15 @@ final class WalkCommand {
       writeRecord(write);
     } else if (step instanceof Step.Seed seed) {
       return seed(seed);
+    } else if (step instanceof Step.Rejoin rejoin) {
+      return rejoin(rejoin.record());
+    } else if (step instanceof Step.FinishRejoin finish) {
+      store(target, finish.record());
     } else if (step instanceof Step.AwaitLastWrites) {
-      mirror.copy(WalkWorld.KEYS.size());
+      // No mirror gets past the planner while its target is rejoining.
+      if (!target.observe(prefix, Access.WRITABLE).isRejoining()) {
+        mirror.copy(WalkWorld.KEYS.size());
+      }
       return failUnlessEqual();
     } else if (step instanceof Step.Fence fence) {
       return fence(fence);
@@ -274,19 +288,49 @@ final class WalkCommand {
     if (found.diverged() > 0 && !step.consented()) {
       return Outcome.FAILED;
     }
+    long revision = storeStandby(step.record());
+    target.checkpoints.put(prefix, source.position(prefix, WalkWorld.keys(prefix), revision));
+    request = arguments.request();
+    return null;
+  }
+
+  private long storeStandby(RoleRecord record) {
     for (String each : target.recordsOf(prefix)) {
       RoleRecord other = target.records.remove(each).record();
-      if (other.role() != Role.STANDBY && !step.record().scope().contains(other.scope())) {
-        RoleRecord rest = other.withScope(other.scope().without(step.record().scope()));
+      if (other.role() != Role.STANDBY && !record.scope().contains(other.scope())) {
+        RoleRecord rest = other.withScope(other.scope().without(record.scope()));
         target.records.put(each, new StoredRecord(rest, target.now().number() + 1));
       }
     }
     target.checkpoints.keySet().removeIf(each -> WalkCluster.overlap(each, prefix));
-    long revision = store(target, step.record());
-    target.checkpoints.put(prefix, source.position(prefix, WalkWorld.keys(prefix), revision));
     world.subordinate(target, source, prefix);
-    request = arguments.request();
-    return null;
+    return store(target, record);
+  }
+
+  private Equality prove(long promotedAt) {
+    proven = null;
+    WalkCluster past = source.copy();
+    past.raftLog = source.raftLog;
+    past.history.removeIf(each -> each.number() > promotedAt);
+    if (past.at(promotedAt) == null || !past.content(prefix).equals(target.content(prefix))) {
+      return Equality.UNPROVEN;
+    }
+    proven = past.position(prefix, List.of(), target.now().number());
+    return Equality.PROVEN;
+  }
+
+  private Outcome rejoin(RoleRecord record) {
+    world.checkMayOverwrite(source, target, prefix, arguments.consent());
+    world.rejoins++;
+    boolean hasForeignWrites =
+        target.now().keys().entrySet().stream()
+            .anyMatch(
+                each ->
+                    each.getKey().startsWith(prefix)
+                        && each.getValue().revision() > proven.writtenAt());
+    storeStandby(record);
+    target.checkpoints.put(prefix, proven);
+    return hasForeignWrites ? planAgain() : null;
   }
 
   /** Where neither side has recorded a common past, a missing key cannot be known to be deleted. */

@@ -31,6 +31,9 @@ final class WalkWorld {
 
   private int ids;
 
+  /** How often an old primary has become a standby without a new copy. */
+  int rejoins;
+
   int nextId() {
     return ++ids;
   }

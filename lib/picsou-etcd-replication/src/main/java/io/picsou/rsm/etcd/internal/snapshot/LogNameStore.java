@@ -7,10 +7,12 @@ import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
@@ -58,6 +60,38 @@ public record LogNameStore(EtcdCaller etcd, String prefix) {
     } catch (IllegalArgumentException e) {
       return false; // There is no record, or one that the planner will report.
     }
+  }
+
+  /**
+   * Returns the name of a log that a planned switch has registered for a connector, and that has
+   * not been read since. Only a switch writes the owner together with a request for a snapshot.
+   */
+  public Optional<String> begunFor(String connector, String from, String to)
+      throws InterruptedException {
+    for (String log : namesInUse(from, to)) {
+      SinkKeys keys = new SinkKeys(prefix, log);
+      KeyValue stored = get(keys.owner());
+      LogOwner owner = LogOwner.of(stored, get(keys.sourceName()));
+      KeyValue marker = get(keys.snapshotMarker());
+      if (owner != null
+          && owner.connector().equals(connector)
+          && marker.getModRevision() == stored.getModRevision()
+          && marker.getValue().equals(SnapshotMarker.request(0))) {
+        return Optional.of(log);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private List<String> namesInUse(String from, String to) throws InterruptedException {
+    String owners = new SinkKeys(prefix, "").owner().toStringUtf8();
+    List<KeyValue> found = Requests.ifAllowed(() -> withPrefix(owners + from));
+    return found == null
+        ? List.of()
+        : found.stream()
+            .map(each -> after(owners, each))
+            .filter(log -> isNameOf(log, from, to))
+            .toList();
   }
 
   /** Returns the first name between two sides that no log of the source has. */

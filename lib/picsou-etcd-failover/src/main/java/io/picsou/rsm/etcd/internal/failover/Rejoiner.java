@@ -1,0 +1,179 @@
+package io.picsou.rsm.etcd.internal.failover;
+
+import io.etcd.jetcd.api.RequestOp;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.lease.KeyLease;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.planner.ClusterState;
+import io.picsou.rsm.etcd.internal.planner.Equality;
+import io.picsou.rsm.etcd.internal.planner.Step;
+import io.picsou.rsm.etcd.internal.records.LinkId;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
+import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.scan.MergeCursor;
+import io.picsou.rsm.etcd.internal.write.ChangeSet;
+import io.picsou.rsm.etcd.keys.Page;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Makes the old primary of a planned switch a standby, without a new copy. It can be promoted in
+ * each of these recorded states:
+ *
+ * <pre>
+ * role     link  checkpoint  leased keys              next step
+ * demoted        none        have their old leases    Rejoin
+ * standby  "-"   complete    have a lease or a record Rejoin, which may be repeated
+ * standby  ID    complete    have a record            replication
+ * </pre>
+ *
+ * <p>The records only allow an attempt. Each attempt first compares all keys with the new primary
+ * as it was at the end of its promotion. It changes no value, and creates or deletes only keys
+ * whose lease has expired on one side. Not thread-safe.
+ */
+final class Rejoiner {
+  /**
+   * A successful comparison.
+   *
+   * @param compared the target at the revision that was compared
+   * @param leased the keys that have a lease on either side
+   */
+  private record Proof(
+      Replication.Continuation start,
+      RoleStore.Contents compared,
+      List<LeaseDetacher.Key> leased) {}
+
+  private final Seeder seeder;
+  private final Site source;
+  private final Site target;
+
+  /** The result of the last {@link #prove}, or null if that has failed. */
+  private Proof proof;
+
+  /** Whether the target has rejected a request, so that only a new copy is left. */
+  private boolean wasRejected;
+
+  Rejoiner(Seeder seeder) {
+    this.seeder = seeder;
+    this.source = seeder.source();
+    this.target = seeder.target();
+  }
+
+  /** Runs a {@link Step.ProveEquality}. */
+  Equality prove(Step.ProveEquality step, ClusterState primary) throws InterruptedException {
+    proof = null;
+    if (!wasRejected && primary.revision() - step.promotedAt() <= LogSource.MAX_REPLAY) {
+      Optional<Replication.Continuation> start =
+          seeder.replication().continuation(step.promotedAt());
+      try {
+        proof = start.isEmpty() ? null : compare(start.get(), primary.record().branch());
+      } catch (HistoryUnavailableException e) {
+        // The revision of the promotion is compacted.
+      }
+    }
+    return proof == null ? Equality.UNPROVEN : Equality.PROVEN;
+  }
+
+  /** Returns null at the first difference that no expired lease explains. */
+  private Proof compare(Replication.Continuation start, RoleRecord.Branch branch)
+      throws InterruptedException {
+    RoleStore.Contents contents = seeder.targetStore().read(null);
+    if (!contents.checkpoints().stream()
+        .allMatch(each -> each.key().equals(target.checkpointKey()))) {
+      return null;
+    }
+    MergeCursor keys =
+        new KeyComparison(source, target).at(start.revision(), contents.state().revision());
+    List<LeaseDetacher.Key> leased = new ArrayList<>();
+    while (keys.advance()) {
+      Page.Item there = keys.sourceItem();
+      Page.Item here = keys.targetItem();
+      boolean expiredHere = here == null && there.leased();
+      boolean expiredThere = there == null && here.leased() && here.revision() <= branch.revision();
+      if (!keys.same() && !expiredHere && !expiredThere) {
+        return null;
+      }
+      if (!keys.same() || here.leased() || there.leased()) {
+        leased.add(
+            new LeaseDetacher.Key(
+                target.root().concat(keys.suffix()),
+                keys.sourceValue(),
+                start.hasLeases() ? KeyLease.of(there) : KeyLease.NONE));
+      }
+    }
+    return new Proof(start, contents, leased);
+  }
+
+  /** Runs a {@link Step.Rejoin} with the last proof. */
+  Outcome rejoin(Step.Rejoin step) throws InterruptedException {
+    Proof proven = Objects.requireNonNull(proof);
+    proof = null;
+    long promotedAt = step.record().upstream().baseRevision();
+    // Another command may have begun a new log before this one got the lock.
+    if (!seeder.replication().continuation(promotedAt).equals(Optional.of(proven.start()))) {
+      return Outcome.STALE;
+    }
+    try (LeaseDetacher detacher =
+        new LeaseDetacher(source, target, seeder.targetStore(), proven.start().checkpoint())) {
+      if (!adopt(step.record(), proven)
+          || !detacher.run(proven.leased(), sourceFacts(proven.start(), promotedAt))) {
+        return Outcome.STALE;
+      }
+    } catch (RsmException e) {
+      if (e.retriable()) {
+        throw e;
+      }
+      wasRejected = true;
+      seeder.operator().say("%s needs a new copy: %s".formatted(target.name(), e.getMessage()));
+      return Outcome.STALE;
+    }
+    seeder
+        .operator()
+        .say(
+            "%s stays a complete copy. Replication continues after revision %d of %s."
+                .formatted(target.name(), proven.start().revision(), source.name()));
+    return Outcome.DONE;
+  }
+
+  /** The checkpoint is written without a digest, which invalidates that of any earlier link. */
+  private boolean adopt(RoleRecord record, Proof proven) throws InterruptedException {
+    ClusterState state = proven.compared().state();
+    List<RequestOp> operations =
+        new ArrayList<>(
+            target.adoptOperations(
+                proven.start().checkpoint(), record.upstream().link(), state.revision()));
+    if (!state.isRejoining()) {
+      // These keys describe an earlier link. In a repeated attempt, they hold the detached leases.
+      operations.add(
+          Requests.deletePrefix(
+              LeaseKeys.of(target.checkpointKey(), target.config().appliedPrefix()).prefix()));
+    }
+    return seeder.writeStandby(record, proven.compared(), operations);
+  }
+
+  /** Returns the fact by which a mirror and a promotion know that leases are recorded. */
+  private ChangeSet sourceFacts(Replication.Continuation start, long baseRevision) {
+    ChangeSet facts = new ChangeSet();
+    if (target.isMirror()) {
+      facts.setSourceRevision(start.revision());
+    } else if (start.hasLeases()) {
+      facts.leases().setFact(SourceFact.SHIFT, -baseRevision);
+    }
+    return facts;
+  }
+
+  /** Runs a {@link Step.FinishRejoin}. The link is null for a mirror. */
+  Outcome finish(Step.FinishRejoin step, Replication.Link link) throws InterruptedException {
+    RoleRecord record = step.record();
+    List<RequestOp> operations = List.of();
+    if (link != null) {
+      record = record.withUpstream(record.upstream().withLink(link.id(), link.baseRevision()));
+      operations = List.of(Requests.put(target.sinkKeys().link(), new LinkId(link.id()).value()));
+    }
+    return Outcome.doneIf(seeder.targetStore().write(target.etcd(), record, List.of(), operations));
+  }
+}
