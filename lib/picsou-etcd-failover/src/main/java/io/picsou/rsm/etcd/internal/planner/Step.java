@@ -69,7 +69,10 @@ public sealed interface Step {
   /** Writes the standby's record with the new link, if any. Only then may replication start. */
   record FinishRejoin(RoleRecord record) implements Step {}
 
-  /** Updates the connectors' configuration, and starts those that are stopped or have failed. */
+  /**
+   * Registers missing connectors again, updates the others, and starts those that are stopped or
+   * have failed.
+   */
   record ResumeConnectors() implements Step {}
 
   /** Waits until the target has everything that the source had when this step began. */
