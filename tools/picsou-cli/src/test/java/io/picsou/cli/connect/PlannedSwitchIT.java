@@ -168,6 +168,36 @@ class PlannedSwitchIT {
     assertThat(operator.connect(1, "start", "b", "a")).contains("key large/1", "--replace");
   }
 
+  @Test
+  void aDeletionInTheStandbyAfterTheKeysWereReadPreventsTheSwitch() {
+    deleteAt("Stop all clients", atB);
+    assertThat(operator.connect(1, "failover", "b", "--give-up=1"))
+        .contains("large/1")
+        .doesNotContain("Fenced");
+  }
+
+  @Test
+  void aDeletionInThePrimaryAtTheFencePreventsTheSwitch() {
+    deleteAt("Fenced", atA);
+    assertThat(operator.connect(1, "failover", "b")).contains("a has changed", "large/1");
+  }
+
+  @Test
+  void aDeletionDuringThePromotionFailsItsVerification() {
+    deleteAt("keys restored", atB);
+    assertThat(operator.connect(1, "failover", "b", "--skip=revision,rewrite"))
+        .contains("the keys have changed since the fence");
+  }
+
+  private void deleteAt(String text, EtcdClient cluster) {
+    operator.listen(
+        line -> {
+          if (line.contains(text)) {
+            cluster.delete("large/1");
+          }
+        });
+  }
+
   private void assertLeasesAtA() {
     List<KeyValue> queue = QUEUE.stream().map(atA::get).toList();
     assertThat(queue).allMatch(key -> atA.grantedTtl(key.getLease()) == TTL);

@@ -79,6 +79,8 @@ final class Attempt implements AutoCloseable {
           continuedBase > 0
               ? replication.createConnectorsAfter(continuedBase)
               : replication.createConnectors();
+    } else if (step instanceof Step.ReadAhead) {
+      catchUp.readAhead(() -> context.promotionCheck().readAhead(request, observed.target()));
     } else if (step instanceof Step.AwaitCopy) {
       catchUp.awaitCopy();
     } else if (!(step instanceof Step.Confirm)) {

@@ -10,6 +10,7 @@ import io.picsou.rsm.etcd.internal.history.Heartbeats;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
 import java.util.Locale;
 
@@ -32,6 +33,7 @@ final class CatchUp {
   private Result lastWrites;
 
   private boolean drained;
+  private boolean hasReadAhead;
 
   /** Measures the time since something last happened. */
   private static final class Timer {
@@ -119,6 +121,29 @@ final class CatchUp {
                   examples(result),
                   operator.replicateCommand(source, target),
                   operator.promoteLostCommand(target)));
+    }
+  }
+
+  /**
+   * Reads the keys before clients stop. It does so only once, because they may have stopped by the
+   * time a request is planned again.
+   *
+   * @param promotion reads them for the promotion, and returns false if that is of no use
+   */
+  void readAhead(Requests.Call<Boolean> promotion) throws InterruptedException {
+    if (hasReadAhead) {
+      return;
+    }
+    hasReadAhead = true;
+    boolean isIndexed = true;
+    // The second pass reads what has changed during the first one.
+    for (int pass = 0; pass < 2; pass++) {
+      isIndexed &= verifier.readAhead();
+      isIndexed &= promotion.send();
+    }
+    if (!isIndexed) {
+      operator.say(
+          "Clients will wait while all keys are read again. To avoid that, use etcd users who may read all keys, and set -Xmx in PICSOU_OPTS to 1.5 GB for each million keys.");
     }
   }
 

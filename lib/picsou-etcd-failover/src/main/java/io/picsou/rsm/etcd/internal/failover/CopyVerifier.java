@@ -7,11 +7,13 @@ import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
+import io.picsou.rsm.etcd.internal.promotion.KeyIndex;
 import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.Page;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /**
  * Verifies key by key that a target equals its source. A checkpoint only chooses the revision to
@@ -22,6 +24,8 @@ public final class CopyVerifier {
   private final Site target;
   private final RoleStore targetStore;
   private final KeyComparison comparison;
+  private final KeyIndex sourceIndex;
+  private final KeyIndex targetIndex;
   private Result lastResult;
 
   /** The outcome of a verification. */
@@ -69,6 +73,8 @@ public final class CopyVerifier {
     this.target = target;
     this.targetStore = new RoleStore(target);
     this.comparison = new KeyComparison(source, target);
+    this.sourceIndex = comparison.newIndex(source);
+    this.targetIndex = comparison.newIndex(target);
   }
 
   /** Checks whether the target equals the source at the given revision or a later one. */
@@ -80,33 +86,67 @@ public final class CopyVerifier {
     }
     // The checkpoint of an idle writer can lag although no replicated key differs.
     long revision = Math.max(sourceRevision, checkpoint.revision());
-    Result result = compare(revision, state.revision());
+    Result result = compare(revision, state.revision(), this::scanValues);
     if (result.status() == Status.EQUAL || checkpoint.revision() == 0) {
       return result;
     }
-    Result atCheckpoint = compare(checkpoint.revision(), state.revision());
+    Result atCheckpoint = compare(checkpoint.revision(), state.revision(), this::scanValues);
     boolean differs =
         atCheckpoint.sourceRevision() == checkpoint.revision()
             && !atCheckpoint.differences().isEmpty();
     return differs ? atCheckpoint.withStatus(Status.CORRUPT) : result;
   }
 
+  /**
+   * Reads both sites, so that {@link #compareNow} needs only their changes. Returns false if it
+   * will have to read all keys again.
+   */
+  boolean readAhead() throws InterruptedException {
+    boolean hasSource = sourceIndex.load(source.etcd(), RoleStore.header(source).getRevision());
+    return targetIndex.load(target.etcd(), RoleStore.header(target).getRevision()) && hasSource;
+  }
+
   /** Compares the current revisions of both sites, regardless of the checkpoint. */
   Result compareNow() throws InterruptedException {
-    return compare(RoleStore.header(source).getRevision(), RoleStore.header(target).getRevision());
+    return compare(
+        RoleStore.header(source).getRevision(),
+        RoleStore.header(target).getRevision(),
+        this::scanDigests);
+  }
+
+  /** Compares two revisions. Returns null if one of them cannot be read. */
+  private interface Method {
+    Result scan(long sourceRevision, long targetRevision) throws InterruptedException;
+  }
+
+  private Result scanValues(long sourceRevision, long targetRevision) throws InterruptedException {
+    return scan(
+        comparison.at(sourceRevision, targetRevision),
+        value -> value,
+        sourceRevision,
+        targetRevision);
+  }
+
+  private Result scanDigests(long sourceRevision, long targetRevision) throws InterruptedException {
+    MergeCursor keys =
+        new MergeCursor(
+            sourceIndex.at(source.etcd(), sourceRevision),
+            targetIndex.at(target.etcd(), targetRevision));
+    return scan(keys, KeyComparison::digest, sourceRevision, targetRevision);
   }
 
   /**
    * Compares the sites at the given revisions, and reuses the previous result if they are
    * unchanged. If the source revision is compacted, the current one is used instead.
    */
-  private Result compare(long sourceRevision, long targetRevision) throws InterruptedException {
+  private Result compare(long sourceRevision, long targetRevision, Method method)
+      throws InterruptedException {
     if (lastResult == null
         || lastResult.sourceRevision() != sourceRevision
         || lastResult.targetRevision() != targetRevision) {
-      Result result = scan(sourceRevision, targetRevision);
+      Result result = method.scan(sourceRevision, targetRevision);
       if (result == null) {
-        result = scan(RoleStore.header(source).getRevision(), targetRevision);
+        result = method.scan(RoleStore.header(source).getRevision(), targetRevision);
       }
       lastResult = result == null ? notCompared(targetRevision) : result;
     }
@@ -116,9 +156,12 @@ public final class CopyVerifier {
   /**
    * Compares the keys until a few differences are found. Returns null if one of the revisions
    * cannot be read.
+   *
+   * @param form converts a value into what the cursor has for it
    */
-  private Result scan(long sourceRevision, long targetRevision) throws InterruptedException {
-    MergeCursor keys = comparison.at(sourceRevision, targetRevision);
+  private Result scan(
+      MergeCursor keys, UnaryOperator<ByteString> form, long sourceRevision, long targetRevision)
+      throws InterruptedException {
     List<String> differences = new ArrayList<>();
     List<String> expired = new ArrayList<>();
     long keysWithoutLease = 0;
@@ -134,7 +177,7 @@ public final class CopyVerifier {
           continue;
         }
         ByteString key = target.root().concat(keys.suffix());
-        if (item != null && keys.targetItem() == null && isSaved(key, item, targetRevision)) {
+        if (item != null && keys.targetItem() == null && isSaved(key, item, form, targetRevision)) {
           continue;
         }
         if (item != null || !isLeased(key, keys.targetItem(), targetRevision)) {
@@ -172,10 +215,13 @@ public final class CopyVerifier {
    * Returns whether an interrupted promotion has deleted a key of the target, and has saved the
    * value that the source has.
    */
-  private boolean isSaved(ByteString key, Page.Item sourceItem, long targetRevision)
+  private boolean isSaved(
+      ByteString key, Page.Item sourceItem, UnaryOperator<ByteString> form, long targetRevision)
       throws InterruptedException {
     LeaseRecord record = LeaseRecord.decode(leaseRecord(key, targetRevision).getValue());
-    return record != null && sourceItem.value().equals(record.savedValue());
+    return record != null
+        && record.savedValue() != null
+        && sourceItem.value().equals(form.apply(record.savedValue()));
   }
 
   private KeyValue leaseRecord(ByteString key, long targetRevision) throws InterruptedException {

@@ -364,6 +364,9 @@ record Explanations(Site source, Site target, Operator operator) {
       return "start the connectors that do not run";
     } else if (step instanceof Step.AwaitCopy) {
       return "wait until %s equals %s".formatted(targetName(), sourceName());
+    } else if (step instanceof Step.ReadAhead) {
+      return "read the keys of %s and %s while clients still write"
+          .formatted(sourceName(), targetName());
     } else if (step instanceof Step.AwaitLastWrites) {
       return "wait until the clients of %s have stopped and %s equals it"
           .formatted(sourceName(), targetName());

@@ -1,11 +1,13 @@
 package io.picsou.rsm.etcd.internal.failover;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.planner.Baseline;
 import io.picsou.rsm.etcd.internal.planner.Baseline.Verdict;
 import io.picsou.rsm.etcd.internal.planner.Deletions;
 import io.picsou.rsm.etcd.internal.planner.Differences;
+import io.picsou.rsm.etcd.internal.promotion.KeyIndex;
 import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.KeyText;
@@ -60,6 +62,20 @@ final class KeyComparison {
     return new MergeCursor(
         reader(primary, primaryPages, primaryRevision, /* keysOnly= */ false),
         reader(other, otherPages, otherRevision, /* keysOnly= */ false));
+  }
+
+  /** Returns an empty index of the replicated keys of either site, with their {@link #digest}s. */
+  KeyIndex newIndex(Site site) {
+    return new KeyIndex(
+        site.config(),
+        site.replicatedKeys(),
+        site.root().size(),
+        this::isReplicated,
+        (key, value) -> digest(value));
+  }
+
+  static ByteString digest(ByteString value) {
+    return ByteString.copyFrom(Hashing.sha256().hashBytes(value.toByteArray()).asBytes());
   }
 
   private Page.Reader reader(Site site, KeyPages pages, long revision, boolean keysOnly) {

@@ -52,6 +52,12 @@ final class PromotionCheck {
     }
   }
 
+  /** See {@link Promotion#readAhead}. */
+  boolean readAhead(Request request, ClusterState state) throws InterruptedException {
+    return promotion.readAhead(
+        target.etcd(), standby(request, state), RoleStore.header(target).getRevision());
+  }
+
   /** Prints how ready the target is, for a dry run. It then fails if {@link #check} would. */
   void report(Request request, ClusterState state) throws InterruptedException {
     Standby standby = standby(request, state);

@@ -94,7 +94,8 @@ public final class Promotions {
             }
             return step instanceof Step.Validate
                 || step instanceof Step.Drain
-                || step instanceof Step.ResumeConnectors;
+                || step instanceof Step.ResumeConnectors
+                || step instanceof Step.ReadAhead;
           });
     }
     confirm(request, unconfirmed);
@@ -110,6 +111,7 @@ public final class Promotions {
     return step instanceof Step.Validate
         || step instanceof Step.Drain
         || step instanceof Step.ResumeConnectors
+        || step instanceof Step.ReadAhead
         || step instanceof Step.Confirm
         || step instanceof Step.AwaitLastWrites;
   }

@@ -65,6 +65,7 @@ final class PromotionPlanner {
       }
       steps.addAll(
           List.of(
+              new Step.ReadAhead(),
               new Step.Confirm(),
               new Step.AwaitLastWrites(),
               new Step.Fence(promoting, /* requiresComplete= */ false)));

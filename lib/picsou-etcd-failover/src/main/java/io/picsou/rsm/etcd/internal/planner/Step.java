@@ -32,6 +32,12 @@ public sealed interface Step {
    */
   record Validate(Side sourceSide) implements Step {}
 
+  /**
+   * Reads the keys of both clusters while clients still write, so that later steps need only their
+   * changes. Changes nothing, and no check depends on it.
+   */
+  record ReadAhead() implements Step {}
+
   /** Asks an operator at a terminal whether to promote. Changes nothing. */
   record Confirm() implements Step {}
 

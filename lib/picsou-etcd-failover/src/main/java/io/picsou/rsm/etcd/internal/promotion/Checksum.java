@@ -21,15 +21,21 @@ record Checksum(long keys, long sum) {
   }
 
   Checksum plus(ByteString key, ByteString value) {
-    long hash =
-        Hashing.murmur3_128()
-            .newHasher()
-            .putInt(key.size())
-            .putBytes(key.asReadOnlyByteBuffer())
-            .putBytes(value.asReadOnlyByteBuffer())
-            .hash()
-            .asLong();
+    return plus(hash(key, value));
+  }
+
+  Checksum plus(long hash) {
     return new Checksum(keys + 1, sum + hash);
+  }
+
+  static long hash(ByteString key, ByteString value) {
+    return Hashing.murmur3_128()
+        .newHasher()
+        .putInt(key.size())
+        .putBytes(key.asReadOnlyByteBuffer())
+        .putBytes(value.asReadOnlyByteBuffer())
+        .hash()
+        .asLong();
   }
 
   @Override

@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
+import com.google.common.collect.Lists;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.RsmException;
@@ -18,14 +19,20 @@ final class KeyRewriter {
 
   static final String DENIED = "this user may not write all keys";
 
+  /** etcd commits concurrent transactions together, which saves round trips and disk writes. */
+  private static final int IN_FLIGHT = 16;
+
   private KeyRewriter() {}
 
   /** Returns false if the user may not write all of the keys. */
   static boolean run(Ownership owner, RequestLimits limits, List<Outdated> keys)
       throws InterruptedException {
     try {
-      for (List<Outdated> batch : limits.batches(keys, KeyRewriter::size)) {
-        owner.commit("writing keys again", batch.stream().map(KeyRewriter::rewrite).toList());
+      for (List<List<Outdated>> window :
+          Lists.partition(limits.batches(keys, KeyRewriter::size), IN_FLIGHT)) {
+        owner.commitAll(
+            "writing keys again",
+            window.stream().map(batch -> Lists.transform(batch, KeyRewriter::rewrite)).toList());
       }
       return true;
     } catch (RsmException e) {

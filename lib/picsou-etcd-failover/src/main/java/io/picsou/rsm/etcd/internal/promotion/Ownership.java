@@ -151,10 +151,19 @@ public final class Ownership implements AutoCloseable {
 
   /** Commits the same transaction several times concurrently, and returns the highest revision. */
   long commit(String what, List<RequestOp> operations, int times) throws InterruptedException {
-    TxnRequest request =
-        TxnRequest.newBuilder().addAllCompare(conditions()).addAllSuccess(operations).build();
+    return commitAll(what, Collections.nCopies(times, operations));
+  }
+
+  /** Commits several transactions in any order, and returns the highest revision. */
+  long commitAll(String what, List<List<RequestOp>> transactions) throws InterruptedException {
+    List<TxnRequest> requests =
+        transactions.stream()
+            .map(
+                each ->
+                    TxnRequest.newBuilder().addAllCompare(conditions()).addAllSuccess(each).build())
+            .toList();
     long revision = 0;
-    for (TxnResponse response : etcd.calls(what, Collections.nCopies(times, request))) {
+    for (TxnResponse response : etcd.calls(what, requests)) {
       if (!response.getSucceeded()) {
         throw new OwnershipLostException();
       }

@@ -1,9 +1,8 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
 import com.google.protobuf.ByteString;
-import io.picsou.rsm.etcd.internal.client.KvClient;
-import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.Page;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -23,20 +22,32 @@ record PlainKeys(Checksum checksum, List<Outdated> outdated, long growth, long o
   /** A key that has to be written again, with the size of its value. */
   record Outdated(ByteString key, int valueBytes) {}
 
+  /** Returns an empty index for {@link #read}. Its digests are a hash and the size of the value. */
+  static KeyIndex newIndex(Standby standby) {
+    return new KeyIndex(
+        standby.config(),
+        standby.scope(),
+        0,
+        key -> true,
+        (key, value) ->
+            ByteString.copyFrom(
+                ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
+                    .putLong(Checksum.hash(key, value))
+                    .putInt(value.size())
+                    .flip()));
+  }
+
   /**
    * Reads all keys of the range.
    *
-   * @param revision the revision to read, or 0 to read each page at the latest revision
+   * @param reader a reader of a {@link #newIndex}
    * @param leased the keys to which the promotion attaches a lease, which are skipped
    * @param lastSeen the highest revision that a client may have seen at the source, or 0 to report
    *     no key as outdated
    */
-  static PlainKeys read(
-      KvClient etcd, Standby standby, long revision, Set<ByteString> leased, long lastSeen)
+  static PlainKeys read(Page.Reader reader, Standby standby, Set<ByteString> leased, long lastSeen)
       throws InterruptedException {
-    Page.Reader reader =
-        new KeyPages(next -> etcd.range("reading the keys", next.get()))
-            .at(revision, standby.scope(), /* keysOnly= */ false);
+
     Checksum checksum = Checksum.EMPTY;
     List<Outdated> outdated = new ArrayList<>();
     long growth = 0;
@@ -52,12 +63,15 @@ record PlainKeys(Checksum checksum, List<Outdated> outdated, long growth, long o
           ownKeys++;
           continue;
         }
+        ByteBuffer digest = item.value().asReadOnlyByteBuffer();
+        long hash = digest.getLong();
+        int valueBytes = digest.getInt();
         if (!item.leased()) {
-          checksum = checksum.plus(item.suffix(), item.value());
+          checksum = checksum.plus(hash);
         }
         if (item.revision() <= lastSeen && outdated.size() <= KeyRewriter.MAX_KEYS) {
-          outdated.add(new Outdated(item.suffix(), item.value().size()));
-          growth += Storage.growth(1, (long) item.suffix().size() + item.value().size());
+          outdated.add(new Outdated(item.suffix(), valueBytes));
+          growth += Storage.growth(1, (long) item.suffix().size() + valueBytes);
         }
       }
     } while (!page.last());

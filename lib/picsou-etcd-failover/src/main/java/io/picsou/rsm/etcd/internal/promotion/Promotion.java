@@ -3,9 +3,11 @@ package io.picsou.rsm.etcd.internal.promotion;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -38,6 +40,9 @@ public final class Promotion {
   /** The bytes with which the ranges of a dry run would write their keys again. */
   private final Map<ByteString, Long> rewriteBytes = new HashMap<>();
 
+  /** The keys of the ranges that are not prepared yet. */
+  private final Map<KeyIntervals, KeyIndex> indexes = new HashMap<>();
+
   /** Creates a promotion that leaves out the given parts. */
   public Promotion(Set<Skip> skipped) {
     this.skipped = Set.copyOf(skipped);
@@ -56,10 +61,23 @@ public final class Promotion {
    */
   public List<String> check(Standby standby) throws InterruptedException {
     try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
-      PromotionPlan plan = new PromotionPlan(etcd, standby, skipped);
+      PromotionPlan plan = new PromotionPlan(etcd, standby, skipped, index(standby));
       check(standby, plan);
       return plan.warnings();
     }
+  }
+
+  /**
+   * Reads the keys of a range before its fence, so that the promotion needs only their changes.
+   * Returns false if it will have to read all of them again.
+   */
+  public boolean readAhead(EtcdCaller etcd, Standby standby, long revision)
+      throws InterruptedException {
+    return index(standby).load(etcd, revision);
+  }
+
+  private KeyIndex index(Standby standby) {
+    return indexes.computeIfAbsent(standby.scope(), unused -> PlainKeys.newIndex(standby));
   }
 
   private void check(Standby standby, PromotionPlan plan) throws InterruptedException {
@@ -78,7 +96,7 @@ public final class Promotion {
    */
   public void report(Standby standby, Consumer<String> out) throws InterruptedException {
     try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
-      PromotionPlan plan = new PromotionPlan(etcd, standby, skipped);
+      PromotionPlan plan = new PromotionPlan(etcd, standby, skipped, index(standby));
       boolean compacts = !skipped.contains(Skip.COMPACTION) && plan.compaction().isAllowed();
       out.accept(Readiness.lag(standby, plan.revision()));
       out.accept(Readiness.gap(plan.revision(), compacts));
@@ -120,7 +138,7 @@ public final class Promotion {
   public boolean prepareClients(Standby standby, Ownership owner, Consumer<String> out)
       throws InterruptedException {
     try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
-      PromotionPlan plan = new PromotionPlan(etcd, standby, skipped);
+      PromotionPlan plan = new PromotionPlan(etcd, standby, skipped, index(standby));
       check(standby, plan);
       Verification verification = new Verification(etcd, standby);
       PlainKeys plain = verification.begin(owner, plan);
@@ -138,6 +156,7 @@ public final class Promotion {
       if (!skipped.contains(Skip.VERIFICATION)) {
         out.accept(verification.finish(owner, plan));
       }
+      indexes.remove(standby.scope());
       return compact(owner, standby, plan.compaction(), out) && revision.isReachable();
     }
   }
@@ -189,6 +208,10 @@ public final class Promotion {
   private String rewrite(Ownership owner, Standby standby, PromotionPlan plan, PlainKeys plain)
       throws InterruptedException {
     String obstacle = plan.rewriteObstacle(plain, ofOtherRanges(leaseBytes, standby));
+    if (obstacle == null && plain.outdated().size() > plain.checksum().keys() / 10) {
+      // For the verification, a scan is cheaper than a watch of that many changes.
+      index(standby).disable();
+    }
     if (obstacle == null && !KeyRewriter.run(owner, plan.limits(), plain.outdated())) {
       obstacle = KeyRewriter.DENIED;
     }

@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.promotion.PlainKeys.Outdated;
 import io.picsou.rsm.etcd.keys.KeyText;
@@ -43,6 +44,7 @@ final class PromotionPlan {
   private final KvClient etcd;
   private final Standby standby;
   private final Set<Skip> skipped;
+  private final KeyIndex index;
   private final RevisionPlan revision;
   private final RecordedLeases recorded;
   private final RecordedLeases leases;
@@ -50,10 +52,12 @@ final class PromotionPlan {
   private final Storage storage;
   private final RequestLimits limits;
 
-  PromotionPlan(KvClient etcd, Standby standby, Set<Skip> skipped) throws InterruptedException {
+  PromotionPlan(KvClient etcd, Standby standby, Set<Skip> skipped, KeyIndex index)
+      throws InterruptedException {
     this.etcd = etcd;
     this.standby = standby;
     this.skipped = skipped;
+    this.index = index;
     this.revision = RevisionPlan.read(etcd, standby, skipped.contains(Skip.REVISION));
     this.recorded = RecordedLeases.read(etcd, standby);
     this.leases = leases(skipped);
@@ -105,9 +109,26 @@ final class PromotionPlan {
     return new Compaction(etcd, standby, revision);
   }
 
-  /** Reads the keys that get no lease, at a revision or, with 0, as they are now. */
+  /**
+   * Reads the keys that get no lease, at a revision, or as they are now if that is 0 or compacted.
+   */
   PlainKeys readPlainKeys(long atRevision) throws InterruptedException {
-    return PlainKeys.read(etcd, standby, atRevision, leases.names(), revision.lastSeen());
+    return readKeys(atRevision, leases.names(), revision.lastSeen());
+  }
+
+  /** Returns the checksum of the present keys, except the given ones. */
+  Checksum readChecksumWithout(Set<ByteString> leased) throws InterruptedException {
+    return readKeys(0, leased, 0).checksum();
+  }
+
+  private PlainKeys readKeys(long atRevision, Set<ByteString> leased, long lastSeen)
+      throws InterruptedException {
+    try {
+      long fixed = atRevision > 0 ? atRevision : RevisionPlan.revision(etcd, standby);
+      return PlainKeys.read(index.at(etcd, fixed), standby, leased, lastSeen);
+    } catch (HistoryUnavailableException e) {
+      return PlainKeys.read(index.at(etcd, 0), standby, leased, lastSeen);
+    }
   }
 
   /** Estimates how much raising the revision makes the database grow. */

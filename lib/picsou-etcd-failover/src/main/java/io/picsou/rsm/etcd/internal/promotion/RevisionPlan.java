@@ -57,7 +57,7 @@ record RevisionPlan(
   }
 
   /** Returns the standby's own revision. */
-  private static long revision(KvClient etcd, Standby standby) throws InterruptedException {
+  static long revision(KvClient etcd, Standby standby) throws InterruptedException {
     RangeRequest checkpoint = RangeRequest.newBuilder().setKey(standby.checkpointKey()).build();
     return etcd.range("reading the revision", checkpoint).getHeader().getRevision();
   }

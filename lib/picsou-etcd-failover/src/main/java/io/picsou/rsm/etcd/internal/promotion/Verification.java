@@ -3,7 +3,6 @@ package io.picsou.rsm.etcd.internal.promotion;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.request.Requests;
@@ -43,12 +42,7 @@ final class Verification {
     // A release that stores no manifest may have begun to restore the leases.
     boolean untouched =
         Fence.isFence(checkpoint.getValue()) && LeaseIds.read(etcd, standby).salt().isEmpty();
-    PlainKeys plain;
-    try {
-      plain = plan.readPlainKeys(untouched ? checkpoint.getModRevision() : 0);
-    } catch (HistoryUnavailableException e) {
-      plain = plan.readPlainKeys(0);
-    }
+    PlainKeys plain = plan.readPlainKeys(untouched ? checkpoint.getModRevision() : 0);
     manifest =
         new Manifest(
             checkpoint.getModRevision(),
@@ -72,7 +66,7 @@ final class Verification {
     long mayHaveExpired = leases.missingTtls().stream().filter(ttl -> ttl <= seconds).count();
     Checksum leased = Checksum.of(leases.finished());
     long missing = manifest.leased().keys() - leased.keys();
-    Checksum plain = PlainKeys.read(etcd, standby, 0, leases.names(), 0).checksum();
+    Checksum plain = plan.readChecksumWithout(leases.names());
     String difference = null;
     // The values of expired keys are unknown, so after an expiry only the keys can be counted.
     if (missing > 0 ? missing > mayHaveExpired : !leased.equals(manifest.leased())) {
