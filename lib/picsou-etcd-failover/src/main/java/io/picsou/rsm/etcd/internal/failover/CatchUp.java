@@ -2,6 +2,7 @@ package io.picsou.rsm.etcd.internal.failover;
 
 import static io.picsou.rsm.etcd.internal.failover.Replication.QUIET_PERIOD;
 
+import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Result;
@@ -13,11 +14,16 @@ import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
 import java.util.Locale;
+import java.util.Optional;
 
 /** Waits for a target to catch up with its source. Every wait has a timeout. Not thread-safe. */
 final class CatchUp {
   private static final Duration REPORT_INTERVAL = Duration.ofSeconds(10);
+  private static final Duration COPY_REPORT_INTERVAL = Duration.ofSeconds(3);
   private static final long POLL_MILLIS = 300;
+
+  /** A switch does not wait for a snapshot that needs longer than this for one percent. */
+  private static final Duration SNAPSHOT_STALL = Duration.ofSeconds(15);
 
   private final Site source;
   private final Site target;
@@ -33,6 +39,7 @@ final class CatchUp {
   private Result lastWrites;
 
   private boolean drained;
+  private Duration copyReportInterval = COPY_REPORT_INTERVAL;
   private boolean hasReadAhead;
 
   /** Measures the time since something last happened. */
@@ -70,6 +77,7 @@ final class CatchUp {
     long goal = RoleStore.header(source).getRevision();
     Timer progress = new Timer();
     Timer report = new Timer();
+    CopyReport copy = new CopyReport();
     long writtenAt = 0;
     long position = 0;
     while (true) {
@@ -101,11 +109,49 @@ final class CatchUp {
                 .formatted(
                     target.name(), timeout.toSeconds(), Explanations.checkpoint(checkpoint)));
       }
-      if (report.exceeds(REPORT_INTERVAL)) {
+      if (report.exceeds(copyReportInterval)) {
         report.reset();
-        operator.say("  %s: %s".formatted(target.name(), Explanations.checkpoint(checkpoint)));
+        Optional<CopyProgress> copied =
+            checkpoint.isIncomplete() ? readProgress() : Optional.empty();
+        sayOfTarget(
+            copied
+                .map(each -> copy.describe(each, System.nanoTime()))
+                .orElse(Explanations.checkpoint(checkpoint)));
       }
       Thread.sleep(POLL_MILLIS);
+    }
+  }
+
+  /** Counting is work for etcd, so it may take only a small share of the time. */
+  private Optional<CopyProgress> readProgress() throws InterruptedException {
+    long start = System.nanoTime();
+    Optional<CopyProgress> progress = CopyProgress.read(source, target);
+    Duration pause = Duration.ofNanos(System.nanoTime() - start).multipliedBy(20);
+    copyReportInterval =
+        Comparators.min(REPORT_INTERVAL, Comparators.max(COPY_REPORT_INTERVAL, pause));
+    return progress;
+  }
+
+  private void sayOfTarget(String text) {
+    operator.say("  %s: %s".formatted(target.name(), text));
+  }
+
+  /** Waits for as long as a snapshot advances, because the last writes would queue up after it. */
+  private void awaitSnapshot() throws InterruptedException {
+    CopyReport copy = new CopyReport();
+    Timer progress = new Timer();
+    int percent = 0;
+    for (Optional<CopyProgress> now = readProgress();
+        now.isPresent() && replication.checkRunning();
+        now = readProgress()) {
+      if (now.get().percent() > percent) {
+        percent = now.get().percent();
+        progress.reset();
+      } else if (progress.exceeds(Comparators.min(SNAPSHOT_STALL, timeout))) {
+        return;
+      }
+      sayOfTarget(copy.describe(now.get(), System.nanoTime()));
+      Thread.sleep(copyReportInterval.toMillis());
     }
   }
 
@@ -135,6 +181,7 @@ final class CatchUp {
       return;
     }
     hasReadAhead = true;
+    awaitSnapshot();
     boolean isIndexed = true;
     // The second pass reads what has changed during the first one.
     for (int pass = 0; pass < 2; pass++) {

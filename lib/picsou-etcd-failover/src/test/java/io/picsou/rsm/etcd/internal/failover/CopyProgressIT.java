@@ -1,0 +1,80 @@
+package io.picsou.rsm.etcd.internal.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.picsou.core.entry.Frame;
+import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.ReaderRun;
+import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
+import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.rsm.etcd.internal.request.Requests;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+@Tag("slow")
+class CopyProgressIT {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  @Test
+  @Timeout(120)
+  void followsTheChunksThatTheSinkHasApplied(@TempDir Path directory) throws InterruptedException {
+    try (EtcdCluster a = EtcdCluster.start(directory.resolve("a"), 1);
+        EtcdCluster b = EtcdCluster.start(directory.resolve("b"), 1);
+        EtcdClient client = a.client(0);
+        KvClient source = new KvClient(ReaderRun.config(a.endpoints()), TIMEOUT);
+        KvClient target = new KvClient(ReaderRun.config(b.endpoints()), TIMEOUT)) {
+      for (int i = 0; i < 10; i++) {
+        client.put("key" + i, "x".repeat(100_000));
+      }
+      Site standby =
+          Site.ofSink("b", target, ReaderRun.config(b.endpoints()), List.of(), Scope.ALL, "a");
+      long base = new LogSource(source, standby.sinkKeys()).beginLog();
+      EtcdConfig config =
+          EtcdConfig.of(
+              Map.of(
+                  EtcdConfig.ENDPOINTS,
+                  a.endpoints(),
+                  EtcdConfig.BASE_REVISION,
+                  "" + base,
+                  EtcdConfig.ON_COMPACTION,
+                  "snapshot"));
+      Site primary = standby.peerOfSink("a", source, config, List.of());
+      target.call("seeding", Requests.txn(standby.resetSinkOperations("link", 1)));
+
+      assertThat(percentagesOfCopy(primary, standby)).containsExactly(0, 20, 40, 60);
+    }
+  }
+
+  private static Set<Integer> percentagesOfCopy(Site primary, Site standby)
+      throws InterruptedException {
+    Set<Integer> seen = new LinkedHashSet<>();
+    try (EtcdLogReader reader = EtcdLogReader.open(primary.config(), "a", EtcdOffset.START);
+        EtcdApplier applier = EtcdApplier.open(standby.config(), "a")) {
+      for (Optional<CopyProgress> now = CopyProgress.read(primary, standby);
+          now.isPresent();
+          now = CopyProgress.read(primary, standby)) {
+        seen.add(now.get().percent());
+        Frame frame = reader.read(1, Duration.ofMillis(100));
+        if (frame != null) {
+          applier.apply(frame);
+          applier.flush();
+        }
+      }
+    }
+    return seen;
+  }
+}
