@@ -149,7 +149,9 @@ public final class EtcdMember implements AutoCloseable {
   /** Like {@link #kvAsync()}, with extra time to transfer this many bytes. */
   public KVGrpc.KVFutureStub kvAsync(long bytes) {
     Duration timeout = requestTimeout.plusMillis(1_000 * bytes / MIN_BYTES_PER_SECOND);
-    return withDeadline(timeout, KVGrpc.newFutureStub(channel));
+    // A response only completes a future, which is not worth a switch to another thread.
+    return withDeadline(timeout, KVGrpc.newFutureStub(channel))
+        .withExecutor(MoreExecutors.directExecutor());
   }
 
   /** Returns an asynchronous lease stub with the request timeout. */

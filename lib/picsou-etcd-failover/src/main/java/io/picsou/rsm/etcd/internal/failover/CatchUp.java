@@ -85,7 +85,8 @@ final class CatchUp {
       boolean moved = checkpoint.writtenAt() != writtenAt && !isHeartbeat(position, checkpoint);
       position = checkpoint.position();
       writtenAt = checkpoint.writtenAt();
-      if (!moved || checkpoint.revision() >= goal || checkpoint.revision() == 0) {
+      if (!checkpoint.isIncomplete()
+          && (!moved || checkpoint.revision() >= goal || checkpoint.revision() == 0)) {
         Result result = verifier.verify(goal);
         if (result.status() == Status.EQUAL) {
           replication.requireRunning();
@@ -100,7 +101,10 @@ final class CatchUp {
         }
         failIfCorrupt(result);
       }
-      replication.checkRunning();
+      // The workers' answers cost them CPU time, which a copy that advances has better use for.
+      if (!moved || report.exceeds(copyReportInterval)) {
+        replication.checkRunning();
+      }
       if (moved) {
         progress.reset();
       } else if (progress.exceeds(timeout)) {
@@ -118,7 +122,7 @@ final class CatchUp {
                 .map(each -> copy.describe(each, System.nanoTime()))
                 .orElse(Explanations.checkpoint(checkpoint)));
       }
-      Thread.sleep(POLL_MILLIS);
+      Thread.sleep(checkpoint.isIncomplete() ? 2 * POLL_MILLIS : POLL_MILLIS);
     }
   }
 

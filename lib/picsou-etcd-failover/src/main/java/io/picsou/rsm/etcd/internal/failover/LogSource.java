@@ -8,6 +8,7 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.snapshot.RestoreGuard;
 import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
@@ -21,11 +22,23 @@ public record LogSource(EtcdCaller etcd, SinkKeys keys) implements Replication.P
   /** Sources skip a backlog of twice this size. The other half is for writes during a handover. */
   static final long MAX_REPLAY = ClusterWatch.MAX_LAG_REVISIONS / 2;
 
-  /** Requests the first snapshot of a new log, and returns the log's base revision. */
-  public long beginLog() throws InterruptedException {
+  /** A chunk of this size takes a sink two transactions, if its keys are of a usual size. */
+  private static final int LARGE_CHUNK_BYTES = 900 << 10;
+
+  /**
+   * Requests the first snapshot of a new log, and returns the log's base revision. Each chunk costs
+   * every replica several requests, so the chunks are large if the topics allow that.
+   *
+   * @param largestRecord the size that all topics of the link accept, or 0 if it is unknown
+   */
+  public long beginLog(long largestRecord) throws InterruptedException {
     // The new log begins after this deletion. A source that reads it would lose its position.
     write("beginning a log", Requests.delete(keys.sourceName()));
-    return write("beginning a log", Requests.put(keys.snapshotMarker(), BEGIN)) - 1;
+    ByteString request =
+        largestRecord < 4L * LARGE_CHUNK_BYTES
+            ? BEGIN
+            : SnapshotMarker.requestWithChunksOf(LARGE_CHUNK_BYTES);
+    return write("beginning a log", Requests.put(keys.snapshotMarker(), request)) - 1;
   }
 
   /** Does nothing if the request would hide that the cluster was restored or wiped. */

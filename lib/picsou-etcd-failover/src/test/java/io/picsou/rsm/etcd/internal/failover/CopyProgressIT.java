@@ -21,28 +21,31 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Tag("slow")
 class CopyProgressIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  @Test
+  @ParameterizedTest
+  @CsvSource({"1048576, 100000", "16777216, 400000"})
   @Timeout(120)
-  void followsTheChunksThatTheSinkHasApplied(@TempDir Path directory) throws InterruptedException {
+  void followsTheChunksThatTheSinkHasApplied(
+      long largestRecord, int valueBytes, @TempDir Path directory) throws InterruptedException {
     try (EtcdCluster a = EtcdCluster.start(directory.resolve("a"), 1);
         EtcdCluster b = EtcdCluster.start(directory.resolve("b"), 1);
         EtcdClient client = a.client(0);
         KvClient source = new KvClient(ReaderRun.config(a.endpoints()), TIMEOUT);
         KvClient target = new KvClient(ReaderRun.config(b.endpoints()), TIMEOUT)) {
       for (int i = 0; i < 10; i++) {
-        client.put("key" + i, "x".repeat(100_000));
+        client.put("key" + i, "x".repeat(valueBytes));
       }
       Site standby =
           Site.ofSink("b", target, ReaderRun.config(b.endpoints()), List.of(), Scope.ALL, "a");
-      long base = new LogSource(source, standby.sinkKeys()).beginLog();
+      long base = new LogSource(source, standby.sinkKeys()).beginLog(largestRecord);
       EtcdConfig config =
           EtcdConfig.of(
               Map.of(
@@ -55,6 +58,7 @@ class CopyProgressIT {
       Site primary = standby.peerOfSink("a", source, config, List.of());
       target.call("seeding", Requests.txn(standby.resetSinkOperations("link", 1)));
 
+      // Larger records allow larger chunks, so each chunk has two keys in both cases.
       assertThat(percentagesOfCopy(primary, standby)).containsExactly(0, 20, 40, 60);
     }
   }

@@ -45,6 +45,8 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
    */
   public static final ByteString BEGIN_WITH_LEASES = ByteString.copyFromUtf8("v2 start=leases");
 
+  private static final Pattern SIZED_REQUEST = Pattern.compile("begin bytes=([0-9]{1,6})");
+
   private static final Pattern SHIFT =
       Pattern.compile("(?:begin|v1 start=[0-9]+) shift=([0-9]{1,18})\\b");
 
@@ -54,6 +56,20 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
    */
   public static ByteString request(long shift) {
     return ByteString.copyFromUtf8(shift > 0 ? "begin shift=" + shift : "begin");
+  }
+
+  /**
+   * Returns a request for a snapshot with chunks of a size. Sources of 1.3.0 ignore that size if
+   * they write the first marker, and all sources follow the size in that marker.
+   */
+  public static ByteString requestWithChunksOf(int bytes) {
+    return ByteString.copyFromUtf8("begin bytes=" + bytes);
+  }
+
+  /** Returns the size of chunks that a request asks for, or 0 if it does not name one. */
+  public static int requestedChunkBytes(ByteString value) {
+    Matcher form = SIZED_REQUEST.matcher(value.toString(ISO_8859_1));
+    return form.matches() ? Integer.parseInt(form.group(1)) : 0;
   }
 
   /** Returns the shift in a marker or a request if the log was renumbered, and otherwise 0. */

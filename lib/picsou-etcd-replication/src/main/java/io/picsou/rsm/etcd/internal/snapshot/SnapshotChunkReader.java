@@ -24,8 +24,8 @@ import org.slf4j.LoggerFactory;
  * requests, and periodically logs the snapshot's progress. Not thread-safe.
  */
 final class SnapshotChunkReader {
-  /** Slightly more than a chunk, so that most chunks need only one page. */
-  private static final int PAGE_BYTES = 300 << 10;
+  /** A page is this much larger than a chunk, so that most chunks need only one. */
+  private static final int PAGE_MARGIN_BYTES = 44 << 10;
 
   /** How long a member may lack a revision that its watch has shown. */
   private static final Duration FUTURE_REVISION_TIMEOUT = Duration.ofSeconds(5);
@@ -34,10 +34,15 @@ final class SnapshotChunkReader {
   private static final long PROGRESS_LOG_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final ScanThrottle throttle = new ScanThrottle();
-  private final KeyPages pages = new KeyPages(this::send, new RangeMemory(PAGE_BYTES));
+
   private final KvClient requests;
   private final String rsmId;
   private final KeyIntervals replicatedKeys;
+
+  /** This is null before the first chunk. */
+  private KeyPages pages;
+
+  private int chunkBytes;
   private SnapshotChunkBuilder builder;
   private long builderRevision;
 
@@ -77,6 +82,10 @@ final class SnapshotChunkReader {
 
     if (builder == null || builderRevision != revision) {
       pendingRequest = null;
+      if (pages == null || chunkBytes != marker.chunkBytes()) {
+        chunkBytes = marker.chunkBytes();
+        pages = new KeyPages(this::send, new RangeMemory(chunkBytes + PAGE_MARGIN_BYTES));
+      }
       int leaseBytes = withLeases ? LeaseHeaders.BYTES_PER_KEY : 0;
       builder =
           new SnapshotChunkBuilder(
@@ -99,8 +108,9 @@ final class SnapshotChunkReader {
       return;
     }
     estimate.done(chunk.items().size());
-    String remaining = estimate.text(pages.keysLeft(), now);
-    if (now - loggedNanos >= PROGRESS_LOG_NANOS && remaining != null) {
+    String remaining =
+        now - loggedNanos < PROGRESS_LOG_NANOS ? null : estimate.text(pages.keysLeft(), now);
+    if (remaining != null) {
       LOG.info("log {} has a snapshot under way: {}", rsmId, remaining);
       loggedNanos = now;
     }

@@ -40,7 +40,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
 
   private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(500);
 
-  /** The maximum size of a chunk. A single larger key gets a chunk of its own. */
+  /** The default limit of a chunk. A single larger key gets a chunk of its own. */
   private static final int CHUNK_BYTES = 256 << 10;
 
   /**
@@ -364,7 +364,9 @@ public final class SnapshotCoordinator implements AutoCloseable {
           store.failIfSinkWritesHere(state);
         }
         nextMarker =
-            isDue || mayBegin(state) ? SnapshotMarker.first(shift, CHUNK_BYTES, keysDigest) : null;
+            isDue || mayBegin(state)
+                ? SnapshotMarker.first(shift, chunkBytes(state), keysDigest)
+                : null;
         if (state.markerRevision() == 0) {
           expectedMarkerRevision = 0; // The marker key was deleted, or never written.
         }
@@ -378,6 +380,10 @@ public final class SnapshotCoordinator implements AutoCloseable {
         && store.write(nextMarker.value(), expectedMarkerRevision)) {
       nextMarker = null;
     }
+  }
+
+  private static int chunkBytes(SnapshotMarkerStore.State state) {
+    return Math.max(CHUNK_BYTES, SnapshotMarker.requestedChunkBytes(state.markerValue()));
   }
 
   /** A new log registers before its first marker, so that only one of two racing logs has any. */
