@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * The servers of a small pair: two etcd clusters of one member, a broker, and a worker with
@@ -66,7 +67,7 @@ final class PairFixture implements AutoCloseable {
     Files.write(pairFile(), lines);
   }
 
-  private Path pairFile() {
+  Path pairFile() {
     return directory.resolve("pair.properties");
   }
 
@@ -98,12 +99,24 @@ final class PairFixture implements AutoCloseable {
 
   /** Does the same for any pair file. Rescue files are written beside it. */
   static String connect(Path file, int exitCode, String command, String... arguments) {
+    return connect(file, output -> {}, exitCode, command, arguments);
+  }
+
+  /** The listener gets all output so far after each line, on the thread that has printed it. */
+  static String connect(
+      Path file, Consumer<String> listener, int exitCode, String command, String... arguments) {
     List<String> all = new ArrayList<>(List.of("connect", command, file.toString()));
     all.addAll(List.of(arguments));
     if (command.equals("start") || command.equals("failover")) {
       all.add("--rescue-dir=" + file.getParent());
     }
-    StringWriter output = new StringWriter();
+    StringWriter output =
+        new StringWriter() {
+          @Override
+          public void flush() {
+            listener.accept(toString());
+          }
+        };
     PrintWriter writer = new PrintWriter(output, true);
     int actual =
         Picsou.commandLine().setOut(writer).setErr(writer).execute(all.toArray(String[]::new));

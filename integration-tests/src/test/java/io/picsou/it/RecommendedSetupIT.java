@@ -62,7 +62,7 @@ class RecommendedSetupIT {
           .untilAsserted(
               () -> assertThat(connect(pair, 0, "status")).contains("The copy of a in b is "));
 
-      connect(pair, 0, "failover", "b");
+      assertThat(connect(pair, 0, "failover", "b")).contains("a stays a complete copy");
       assertThat(b.content("app/")).isEqualTo(expected);
       assertThat(b.count("unrelated")).isZero();
       assertThat(b.grantedTtl(b.get("app/lock").getLease())).isEqualTo(TTL_SECONDS);
@@ -104,7 +104,7 @@ class RecommendedSetupIT {
     return settings;
   }
 
-  private static String side(String name, EtcdCluster etcd, ConnectWorkers workers) {
+  static String side(String name, EtcdCluster etcd, ConnectWorkers workers) {
     int first = LocalPorts.range(REPLICAS);
     return """
         %1$s.etcd.endpoints=%2$s
