@@ -13,7 +13,7 @@ final class CopyReport {
   /** Returns the percentage and the keys, and the time left once there is a rate. */
   String describe(CopyProgress progress, long nowNanos) {
     // Neither the start of the connectors nor an abandoned snapshot says anything about the rate.
-    if (estimate == null || progress.copied() == 0 || progress.copied() < copied) {
+    if (estimate == null || copied == 0 || progress.copied() < copied) {
       estimate = new ScanEstimate(nowNanos);
     } else {
       estimate.done(progress.copied() - copied);

@@ -15,7 +15,7 @@ class CopyReportTest {
   @Test
   void theWaitForTheFirstKeyDoesNotCountForTheTimeLeft() {
     assertThat(at(0, 0, 4_000)).isEqualTo("0% copied, 0 of 4,000 keys");
-    at(60, 0, 4_000);
+    assertThat(at(65, 500, 4_000)).doesNotContain("left");
     assertThat(at(70, 1_000, 4_000))
         .isEqualTo("25% copied, 1,000 of 4,000 keys; about 3,000 keys or 31 s are left");
   }
