@@ -6,10 +6,10 @@ import com.google.protobuf.CodedOutputStream;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.Page;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -54,29 +54,27 @@ public record SnapshotChunk(KeyIntervals replicated, KeyInterval interval, List<
 
   /** The entry payload. */
   public byte[] encode() {
-    ByteArrayOutputStream bytes = new ByteArrayOutputStream(1024);
-    CodedOutputStream out = CodedOutputStream.newInstance(bytes);
+    List<ByteString> fields = new ArrayList<>();
+    replicated.intervals().forEach(each -> Collections.addAll(fields, each.first(), each.end()));
+    Collections.addAll(fields, interval.first(), interval.end());
+    items.forEach(each -> Collections.addAll(fields, each.suffix(), each.value()));
+    int intervals = replicated.intervals().size();
+    byte[] payload =
+        new byte
+            [1
+                + CodedOutputStream.computeUInt32SizeNoTag(intervals)
+                + fields.stream().mapToInt(CodedOutputStream::computeBytesSizeNoTag).sum()];
+    CodedOutputStream out = CodedOutputStream.newInstance(payload);
     try {
       out.writeRawByte((byte) VERSION);
-      out.writeUInt32NoTag(replicated.intervals().size());
-      for (KeyInterval each : replicated.intervals()) {
-        write(out, each.first(), each.end());
+      out.writeUInt32NoTag(intervals);
+      for (ByteString each : fields) {
+        out.writeBytesNoTag(each);
       }
-      write(out, interval.first(), interval.end());
-      for (Page.Item each : items) {
-        write(out, each.suffix(), each.value());
-      }
-      out.flush();
     } catch (IOException e) {
       throw new UncheckedIOException("cannot write to a byte array", e);
     }
-    return bytes.toByteArray();
-  }
-
-  private static void write(CodedOutputStream out, ByteString one, ByteString other)
-      throws IOException {
-    out.writeBytesNoTag(one);
-    out.writeBytesNoTag(other);
+    return payload;
   }
 
   /**
