@@ -96,12 +96,15 @@ public record Deletions(
     if (!other.follows(primary)) {
       return of(other, 0, lastSharedRevision(primary, other));
     }
+    String sourceId = other.upstream().id();
+    if (primary.isInPairWith(other) && !sourceId.isEmpty() && !sourceId.equals(primary.id())) {
+      // The primary was filled again from a third cluster, so even its old keys have new revisions.
+      return of(other, 0, ANY);
+    }
     long revision = checkpoint.revision();
     if (restored) {
       // The primary has used some of these revisions a second time.
-      // If it was filled again from a third cluster, even its old keys have new revisions.
-      boolean refilled = primary.isInPairWith(other) && !primary.id().equals(other.upstream().id());
-      return of(other, 0, revision == 0 || refilled ? ANY : revision);
+      return of(other, 0, revision == 0 ? ANY : revision);
     }
     boolean exact =
         checkpoint.completeness() == Completeness.COMPLETE
