@@ -189,6 +189,15 @@ class PlannedSwitchIT {
         .contains("the keys have changed since the fence");
   }
 
+  @Test
+  void aKeyThatIsGoneDoesNotStopTheOthersFromBeingWrittenAgain() {
+    deleteAt("raising the revision from", atB);
+    long lastSeen = atA.revision();
+    assertThat(operator.connect(1, "failover", "b"))
+        .contains("the keys have changed since the fence");
+    assertThat(atB.get("large/7").getModRevision()).isGreaterThan(lastSeen);
+  }
+
   private void deleteAt(String text, EtcdClient cluster) {
     operator.listen(
         line -> {

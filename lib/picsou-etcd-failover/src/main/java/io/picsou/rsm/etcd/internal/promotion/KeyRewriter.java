@@ -3,10 +3,13 @@ package io.picsou.rsm.etcd.internal.promotion;
 import com.google.common.collect.Lists;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
+import io.grpc.Status;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.promotion.PlainKeys.Outdated;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.util.List;
+import java.util.function.Function;
 
 /**
  * Writes keys again after the revision is raised, so that their mod revisions exceed all that
@@ -27,12 +30,15 @@ final class KeyRewriter {
   /** Returns false if the user may not write all of the keys. */
   static boolean run(Ownership owner, RequestLimits limits, List<Outdated> keys)
       throws InterruptedException {
+    boolean hasMissedKey = false;
     try {
       for (List<List<Outdated>> window :
           Lists.partition(limits.batches(keys, KeyRewriter::size), IN_FLIGHT)) {
-        owner.commitAll(
-            "writing keys again",
-            window.stream().map(batch -> Lists.transform(batch, KeyRewriter::rewrite)).toList());
+        // A condition costs each member another read of the key, and is rarely needed.
+        hasMissedKey = hasMissedKey || !tryWithoutConditions(owner, window);
+        if (hasMissedKey) {
+          commit(owner, window, KeyRewriter::rewriteIfPresent);
+        }
       }
       return true;
     } catch (RsmException e) {
@@ -43,12 +49,34 @@ final class KeyRewriter {
     }
   }
 
+  /** Returns false if etcd has rejected a transaction because one of its keys is gone. */
+  private static boolean tryWithoutConditions(Ownership owner, List<List<Outdated>> batches)
+      throws InterruptedException {
+    try {
+      commit(owner, batches, key -> Requests.rewrite(key.key()));
+      return true;
+    } catch (RsmException e) {
+      if (e.retriable() || !EtcdErrors.contains(Status.fromThrowable(e), "key not found")) {
+        throw e;
+      }
+      return false;
+    }
+  }
+
+  private static void commit(
+      Ownership owner, List<List<Outdated>> batches, Function<Outdated, RequestOp> write)
+      throws InterruptedException {
+    owner.commitAll(
+        "writing keys again",
+        batches.stream().map(batch -> batch.stream().map(write).toList()).toList());
+  }
+
   /** The value counts, because etcd stores it again and sends it to watchers. */
   private static int size(Outdated key) {
     return 2 * key.key().size() + key.valueBytes() + 48;
   }
 
-  private static RequestOp rewrite(Outdated key) {
+  private static RequestOp rewriteIfPresent(Outdated key) {
 
     return Requests.nested(
         TxnRequest.newBuilder()

@@ -4,7 +4,7 @@
  * RequestLimits} allow it. After the fence, the promotion raises the revision as far as a {@link
  * RevisionPlan} says, and has {@link KeyRewriter} write the keys again. {@link LeaseRestorer}
  * grants the {@link RecordedLeases} and attaches their keys in their {@link CreationOrder}. A
- * {@link Verification} and a {@link Compaction} end it. {@link Ownership} lets only one command do
- * this at a time.
+ * {@link Verification} and a {@link Compaction} end it. The keys are read through a {@link
+ * KeyIndex}. {@link Ownership} lets only one command do this at a time.
  */
 package io.picsou.rsm.etcd.internal.promotion;

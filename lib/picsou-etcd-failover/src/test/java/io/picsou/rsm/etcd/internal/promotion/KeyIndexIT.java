@@ -113,6 +113,37 @@ class KeyIndexIT {
   }
 
   @Test
+  void scansForAUserWhoMayReadOnlyTheRange() throws InterruptedException {
+    long revision = client.revision();
+    Etcdctl.addUser(cluster, "guest", List.of(), List.of("in/"));
+    Etcdctl.enableAuthentication(cluster);
+    connect(
+        Map.of(
+            EtcdConfig.ENDPOINTS,
+            cluster.endpoints(),
+            EtcdConfig.USER,
+            "guest",
+            EtcdConfig.PASSWORD,
+            "secret"));
+    assertThat(index.load(etcd, revision)).isFalse();
+    assertThat(read(index, revision)).hasSize(100);
+  }
+
+  @Test
+  void worksThroughAProxy() throws InterruptedException {
+    connect(Map.of(EtcdConfig.ENDPOINTS, cluster.startProxy()));
+    assertThat(index.load(etcd, client.revision())).isTrue();
+    assertEqualsScan(client.delete("in/large1"));
+  }
+
+  private void connect(Map<String, String> settings) {
+    etcd.close();
+    config = EtcdConfig.of(settings);
+    etcd = new KvClient(config, Duration.ofSeconds(60));
+    index = newIndex();
+  }
+
+  @Test
   void readsAnEarlierRevision() throws InterruptedException {
     long earlier = client.revision();
     index.load(etcd, client.delete("in/large1"));
