@@ -100,6 +100,7 @@ class RejoinIT {
     interruptBefore(3);
     expireAtA(queue.get(0));
     if (compacted) {
+      atB.revoke(atB.get(queue.remove(KEYS - 1)).getLease());
       atB.compact(atB.revision());
     }
     assertThat(mirror(b, a)).contains(compacted ? "Copying" : "stays a complete copy");
@@ -122,6 +123,25 @@ class RejoinIT {
         .isInstanceOf(RefusedException.class)
         .hasMessageContaining(queue.get(0));
     assertThat(atA.content("/")).containsEntry(queue.get(0), "late");
+  }
+
+  @Test
+  void aConcurrentLockIsKept() {
+    assertThatThrownBy(() -> rejoin(1, () -> atA.put("/new", "", atA.grant(TTL))))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining("/new");
+  }
+
+  @Test
+  void aConcurrentDeletionIsFoundAfterACompaction() {
+    Runnable delete =
+        () -> {
+          atA.delete("/plain");
+          atA.compact(atA.put("picsou/applied/other", ""));
+        };
+    assertThatThrownBy(() -> rejoin(1, delete))
+        .isInstanceOf(RefusedException.class)
+        .hasMessageContaining("/plain");
   }
 
   private void expireAtA(String key) {

@@ -1,6 +1,5 @@
 package io.picsou.cli.connect;
 
-import com.google.common.collect.Comparators;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.cli.connect.LinkRepair.Damage;
 import io.picsou.cli.connect.check.MemberCheck;
@@ -44,8 +43,6 @@ import java.util.stream.Stream;
 
 /** Runs the connector steps of a plan at the workers of both sides. Not thread-safe. */
 final class ConnectorReplication implements Replication {
-  /** How long a drain first waits for a sink whose topic may not exist. */
-  private static final Duration UNUSED_LINK_TIMEOUT = Duration.ofSeconds(10);
 
   private final PairSession session;
   private final PairWorkers workers;
@@ -102,9 +99,6 @@ final class ConnectorReplication implements Replication {
 
   /** Whether this command has created a link for a standby that was complete already. */
   private boolean continuesCopy;
-
-  /** Whether the drain is that of a link which has applied nothing since a planned switch. */
-  private boolean drainsUnusedLink;
 
   /**
    * @param wanted the link to create if a new copy is needed
@@ -675,13 +669,7 @@ final class ConnectorReplication implements Replication {
     if (sending != null && sending.link().equals(link.id())) {
       found.putAll(sending.found());
     }
-    drainsUnusedLink =
-        !allowIncomplete && (drain == null || drainsUnusedLink) && awaitsFirstEntry();
-    Duration timeout =
-        drainsUnusedLink
-            ? Comparators.min(UNUSED_LINK_TIMEOUT, session.timeout())
-            : session.timeout();
-    drain = new ConnectorDrain(workers, session.reconciler(link), link, found, timeout);
+    drain = new ConnectorDrain(workers, session.reconciler(link), link, found, session.timeout());
     expectsQuiet = !drain.begin() && session.drainRequests().isQuiet();
     return !expectsQuiet;
   }
@@ -694,16 +682,8 @@ final class ConnectorReplication implements Replication {
             : lostOffsets.stream()
                 .map(SourceOffsets::sequence)
                 .reduce(drain.findEndOfSourceTopic(), Math::max);
-    Result result = drain.finish(standby(position, drain.found()), lastAtSource);
-    if (drainsUnusedLink && result.verdict() == Verdict.FAILED) {
-      if (!awaitsFirstEntry() || workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE) > 0) {
-        drainsUnusedLink = false;
-        return false; // There are entries after all, and they get the operator's whole timeout.
-      }
-      // The first entry creates the topic. Until then, the sink has no partition to report on.
-      result =
-          new Result(Verdict.UNVERIFIED, "the receivers have recorded no entry since the switch");
-    }
+    boolean isUnused = session.site(wanted, wanted.to()).awaitsFirstEntry();
+    Result result = drain.finish(standby(position, drain.found()), lastAtSource, isUnused);
     if (expectsQuiet
         && result.verdict() != Verdict.FAILED
         && !session.drainRequests().staysQuiet()) {
@@ -726,10 +706,6 @@ final class ConnectorReplication implements Replication {
     }
     hasReportedDrain = true;
     return true;
-  }
-
-  private boolean awaitsFirstEntry() throws InterruptedException {
-    return session.site(wanted, wanted.to()).awaitsFirstEntry();
   }
 
   private void warnOfUnverifiedDrain(String reason) {

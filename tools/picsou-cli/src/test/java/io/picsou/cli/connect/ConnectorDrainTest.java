@@ -32,6 +32,7 @@ class ConnectorDrainTest {
   private static final Duration FOREVER = Duration.ofDays(1);
 
   private LinkModel model;
+  private boolean isUnused;
 
   private enum Fault {
     OLD_PLUGINS,
@@ -80,7 +81,7 @@ class ConnectorDrainTest {
             workers.find(LINK, LINK.to()::equals),
             HandoverTest.TIMEOUT);
     drain.begin();
-    return drain.finish(model, 0);
+    return drain.finish(model, 0, isUnused);
   }
 
   @Test
@@ -111,6 +112,16 @@ class ConnectorDrainTest {
 
     assertThat(result.verdict()).isEqualTo(verdict);
     assertThat(result.reason()).contains(reason);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"FAILED_SINK", "STALLED_SINK"})
+  void aBrokenSinkOfAnUnusedLinkFailsTheDrain(Fault fault) throws InterruptedException {
+    isUnused = true;
+    inject(fault);
+    // Only the offsets can tell a stalled sink from one without a topic.
+    model.setCut(fault == Fault.FAILED_SINK);
+    assertThat(drain().verdict()).isEqualTo(Verdict.FAILED);
   }
 
   @Test

@@ -294,7 +294,7 @@ final class ActiveMirror implements AutoCloseable {
     checkpoint = stored.heldBy(leaderLease.id());
     RaftSample sample = source.raftSample();
     long lag = source.header().getRevision() - stored.revision().revision();
-    if (source.isLimited()) {
+    if (source.isLimited() && !(newCopy && stored.complete())) {
       context.log(LIMITED_USER_MESSAGE);
     }
     if (newCopy) {

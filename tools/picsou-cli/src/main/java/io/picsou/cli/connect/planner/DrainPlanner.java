@@ -148,7 +148,8 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
         hasFailed()
             || hasHole()
             || (state.reports().isEmpty() && !sink().settings().equals(goal.sinkSettings()));
-    return journal.isIdleFor(isBroken ? ConnectorPlanner.PROBATION : recoveryTimeout())
+    return journal.isIdleFor(
+            isBroken || mayLackTopic() ? ConnectorPlanner.PROBATION : recoveryTimeout())
         ? repair()
         : Optional.of(waiting());
   }
@@ -235,6 +236,9 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
               + "=true";
     } else if (isBlind()) {
       reason += ". That takes the JMX metric records-lag of the workers' consumers";
+    } else if (mayLackTopic()) {
+      reason +=
+          ". Its topic may not exist yet, because the link has applied nothing since the switch";
     }
     return Optional.of(unverified(reason));
   }
@@ -246,7 +250,14 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
 
   /** Whether no task has finished a partition, although the plugins can report. */
   private boolean isSilent() {
-    return !isBlind() && unfinished().size() == partitions();
+    return !isBlind() && !mayLackTopic() && unfinished().size() == partitions();
+  }
+
+  /**
+   * The first entry creates the topic. Until then, running tasks have no partition to report on.
+   */
+  private boolean mayLackTopic() {
+    return goal.isUnused() && state.reports().isEmpty() && sink().runsAllTasks();
   }
 
   /**

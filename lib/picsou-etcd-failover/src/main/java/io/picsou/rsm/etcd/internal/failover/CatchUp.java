@@ -50,6 +50,10 @@ final class CatchUp {
       since = System.nanoTime();
     }
 
+    Duration elapsed() {
+      return Duration.ofNanos(System.nanoTime() - since);
+    }
+
     boolean exceeds(Duration limit) {
       return System.nanoTime() - since > limit.toNanos();
     }
@@ -78,6 +82,10 @@ final class CatchUp {
     Timer progress = new Timer();
     Timer report = new Timer();
     CopyReport copy = new CopyReport();
+    // Below the goal, a comparison succeeds only if the source is idle, so it must not keep etcd
+    // busy.
+    Timer compared = new Timer();
+    Duration pause = target.awaitsFirstEntry() ? REPORT_INTERVAL : Duration.ZERO;
     long writtenAt = 0;
     long position = 0;
     while (true) {
@@ -86,8 +94,12 @@ final class CatchUp {
       position = checkpoint.position();
       writtenAt = checkpoint.writtenAt();
       if (!checkpoint.isIncomplete()
-          && (!moved || checkpoint.revision() >= goal || checkpoint.revision() == 0)) {
+          && ((!moved && compared.exceeds(pause))
+              || checkpoint.revision() >= goal
+              || checkpoint.revision() == 0)) {
+        compared.reset();
         Result result = verifier.verify(goal);
+        pause = compared.elapsed().multipliedBy(5);
         if (result.status() == Status.EQUAL) {
           replication.requireRunning();
           operator.say(
@@ -120,7 +132,7 @@ final class CatchUp {
         sayOfTarget(
             copied
                 .map(each -> copy.describe(each, System.nanoTime()))
-                .orElse(Explanations.checkpoint(checkpoint)));
+                .orElse(Explanations.checkpoint(checkpoint())));
       }
       Thread.sleep(checkpoint.isIncomplete() ? 2 * POLL_MILLIS : POLL_MILLIS);
     }

@@ -3,6 +3,7 @@ package io.picsou.rsm.etcd.internal.failover;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.planner.Baseline;
 import io.picsou.rsm.etcd.internal.planner.Baseline.Verdict;
 import io.picsou.rsm.etcd.internal.planner.Deletions;
@@ -134,6 +135,11 @@ final class KeyComparison {
             baseline.verdictAfter(
                 atPromotion.lookUp(keys.suffix(), item -> item.value().equals(value)));
       }
+      if (verdict == Verdict.DIVERGED
+          && baseline.history() == Baseline.History.REJOINING
+          && wasDetached(key, keys.targetItem())) {
+        verdict = Verdict.SUPERSEDED;
+      }
       if (verdict != Verdict.EXPENDABLE) {
         saver.save(verdict, key, keys.targetItem());
       }
@@ -147,5 +153,14 @@ final class KeyComparison {
       }
     }
     return new Differences(diverged, examples, notDiverged);
+  }
+
+  /** Returns whether a key of the other site was last written together with its lease record. */
+  private boolean wasDetached(ByteString key, Page.Item item) throws InterruptedException {
+    ByteString record =
+        LeaseKeys.of(other.checkpointKey(), other.config().appliedPrefix()).record(key);
+    return item != null
+        && other.etcd().get("reading a lease record", record, 0).getModRevision()
+            == item.revision();
   }
 }

@@ -72,6 +72,11 @@ final class LeaseDetacher implements AutoCloseable {
     return write(facts);
   }
 
+  /** Returns whether {@link #run} would have noticed every write of a client. */
+  boolean hasSeenAllWrites() {
+    return writer.hasFoundAllForeignWrites();
+  }
+
   private ChangeSet changes(List<Key> batch) throws InterruptedException {
     ChangeSet changes = new ChangeSet();
     batch.forEach(key -> changes.set(key.name(), key.value(), key.lease()));

@@ -36,6 +36,14 @@ import java.util.Optional;
  * whose lease has expired on one side. Not thread-safe.
  */
 final class Rejoiner {
+  /** A client that keeps writing the same values passes each comparison, and fails each attempt. */
+  private static final int MAX_ATTEMPTS = 3;
+
+  private static final long MAX_HEAP_BYTES = Runtime.getRuntime().maxMemory() / 4;
+
+  /** The heap that a leased key needs in addition to its name and its value. */
+  private static final int KEY_BYTES = 200;
+
   /**
    * A successful comparison.
    *
@@ -54,8 +62,8 @@ final class Rejoiner {
   /** The result of the last {@link #prove}, or null if that has failed. */
   private Proof proof;
 
-  /** Whether the target has rejected a request, so that only a new copy is left. */
-  private boolean wasRejected;
+  /** Once this is 0, only a new copy is left. */
+  private int attemptsLeft = MAX_ATTEMPTS;
 
   Rejoiner(Seeder seeder) {
     this.seeder = seeder;
@@ -66,7 +74,7 @@ final class Rejoiner {
   /** Runs a {@link Step.ProveEquality}. */
   Equality prove(Step.ProveEquality step, ClusterState primary) throws InterruptedException {
     proof = null;
-    if (!wasRejected && primary.revision() - step.promotedAt() <= LogSource.MAX_REPLAY) {
+    if (attemptsLeft > 0 && primary.revision() - step.promotedAt() <= LogSource.MAX_REPLAY) {
       Optional<Replication.Continuation> start =
           seeder.replication().continuation(step.promotedAt());
       try {
@@ -78,7 +86,7 @@ final class Rejoiner {
     return proof == null ? Equality.UNPROVEN : Equality.PROVEN;
   }
 
-  /** Returns null at the first difference that no expired lease explains. */
+  /** Returns null at the first difference that no expired lease explains, or if memory is short. */
   private Proof compare(Replication.Continuation start, RoleRecord.Branch branch)
       throws InterruptedException {
     RoleStore.Contents contents = seeder.targetStore().read(null);
@@ -89,6 +97,7 @@ final class Rejoiner {
     MergeCursor keys =
         new KeyComparison(source, target).at(start.revision(), contents.state().revision());
     List<LeaseDetacher.Key> leased = new ArrayList<>();
+    long heapBytes = 0;
     while (keys.advance()) {
       Page.Item there = keys.sourceItem();
       Page.Item here = keys.targetItem();
@@ -98,6 +107,10 @@ final class Rejoiner {
         return null;
       }
       if (!keys.same() || here.leased() || there.leased()) {
+        heapBytes += KEY_BYTES + keys.suffix().size() + (there == null ? 0 : there.value().size());
+        if (heapBytes > MAX_HEAP_BYTES) {
+          return null;
+        }
         leased.add(
             new LeaseDetacher.Key(
                 target.root().concat(keys.suffix()),
@@ -111,6 +124,7 @@ final class Rejoiner {
   /** Runs a {@link Step.Rejoin} with the last proof. */
   Outcome rejoin(Step.Rejoin step) throws InterruptedException {
     Proof proven = Objects.requireNonNull(proof);
+    attemptsLeft--;
     proof = null;
     long promotedAt = step.record().upstream().baseRevision();
     // Another command may have begun a new log before this one got the lock.
@@ -120,14 +134,15 @@ final class Rejoiner {
     try (LeaseDetacher detacher =
         new LeaseDetacher(source, target, seeder.targetStore(), proven.start().checkpoint())) {
       if (!adopt(step.record(), proven)
-          || !detacher.run(proven.leased(), sourceFacts(proven.start(), promotedAt))) {
+          || !detacher.run(proven.leased(), sourceFacts(proven.start(), promotedAt))
+          || !(detacher.hasSeenAllWrites() || isExactCopy(proven.start().revision()))) {
         return Outcome.STALE;
       }
     } catch (RsmException e) {
       if (e.retriable()) {
         throw e;
       }
-      wasRejected = true;
+      attemptsLeft = 0;
       seeder.operator().say("%s needs a new copy: %s".formatted(target.name(), e.getMessage()));
       return Outcome.STALE;
     }
@@ -137,6 +152,16 @@ final class Rejoiner {
             "%s stays a complete copy. Replication continues after revision %d of %s."
                 .formatted(target.name(), proven.start().revision(), source.name()));
     return Outcome.DONE;
+  }
+
+  private boolean isExactCopy(long sourceRevision) throws InterruptedException {
+    MergeCursor keys = new KeyComparison(source, target).at(sourceRevision, 0);
+    while (keys.advance()) {
+      if (!keys.same() || keys.targetItem().leased()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /** The checkpoint is written without a digest, which invalidates that of any earlier link. */

@@ -23,6 +23,8 @@ public record Baseline(long primaryRevision, Branch branch, History history, Del
   /** What is known about the history of a former primary. */
   public enum History {
     INTACT,
+    /** It has applied nothing since the switch, but keys with a lease record were written again. */
+    REJOINING,
     UNKNOWN,
     RESTORED
   }
@@ -54,11 +56,11 @@ public record Baseline(long primaryRevision, Branch branch, History history, Del
       return afterRestore(primary, other);
     }
     Deletions deletions = Deletions.between(primary, other, false);
-    if (standby && other.isRejoining()) {
-      // It has applied nothing since the promotion, but its leased keys were written again.
-      Branch rejoined =
-          new Branch(other.checkpoint().writtenAt(), 0, other.checkpoint().revision(), false);
-      return new Baseline(0, rejoined, History.UNKNOWN, deletions);
+    if (standby
+        && other.isRejoining()
+        && primary.record() != null
+        && primary.record().branch().promotedAt() == other.upstream().baseRevision()) {
+      return new Baseline(0, primary.record().branch(), History.REJOINING, deletions);
     }
     if (primary.hasReplaced(other) && !primary.record().branch().incomplete()) {
 

@@ -166,6 +166,7 @@ final class PromotionPlanner {
     List<Step> steps = new ArrayList<>();
     if (target.role() == Role.STANDBY) {
       if (connectors.atTarget() == Presence.UNREACHABLE
+          && !target.isRejoining()
           && !allowIncomplete
           && (target.checkpoint() == null || !target.checkpoint().hasDiverged())) {
         return Plan.refuse(Refusal.CANNOT_DRAIN);

@@ -253,6 +253,11 @@ public final class CheckpointedWriter implements AutoCloseable {
     foreignWrites.startAfter(revision);
   }
 
+  /** Returns whether {@link #findForeignWrites} has read every revision, and so has missed none. */
+  public boolean hasFoundAllForeignWrites() {
+    return foreignWrites.hasWatchedAll();
+  }
+
   /** Returns the reader of the target's keys. */
   public KeyPages pages() {
     return pages;

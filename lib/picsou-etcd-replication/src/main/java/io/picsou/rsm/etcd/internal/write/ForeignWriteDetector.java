@@ -86,6 +86,7 @@ final class ForeignWriteDetector implements AutoCloseable {
   private long scannedKeys;
 
   private long nextScanNanos = System.nanoTime();
+  private boolean hasScanned;
   private ClusterWatch watch;
 
   /** The last revision that the watch has returned. */
@@ -166,6 +167,11 @@ final class ForeignWriteDetector implements AutoCloseable {
    */
   long checkedRevision() {
     return checkedRevision;
+  }
+
+  /** Returns whether it has never relied on a scan, which can miss foreign writes. */
+  boolean hasWatchedAll() {
+    return !watchDenied && !hasScanned;
   }
 
   /**
@@ -313,6 +319,7 @@ final class ForeignWriteDetector implements AutoCloseable {
           .forEach(each -> newer.put(each.suffix(), each.revision()));
     } while (!page.last());
     scannedKeys = keys;
+    hasScanned = true;
     return newer;
   }
 
