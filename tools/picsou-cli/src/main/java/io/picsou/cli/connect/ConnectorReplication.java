@@ -539,8 +539,11 @@ final class ConnectorReplication implements Replication {
   private void applyUpdate(Map<ConnectorRole, RegisteredConnector> found, Standby standby)
       throws InterruptedException {
     Reconciler reconciler = session.reconciler(link);
-    LinkRepair.findLostOffsets(workers, link, found, standby.checkpoint())
-        .ifPresent(damage::report);
+    // After a planned switch, the checkpoint exists before the sources have any offset.
+    if (!session.site(link, link.to()).awaitsFirstEntry()) {
+      LinkRepair.findLostOffsets(workers, link, found, standby.checkpoint())
+          .ifPresent(damage::report);
+    }
     Optional<Damage> known = damage.take();
     if (known.isPresent()) {
       repair(found, standby, known.get());

@@ -24,6 +24,7 @@ final class FakeWorkers implements AutoCloseable {
 
   private final Map<String, Map<String, String>> connectors = new TreeMap<>();
   private final Set<String> running = new HashSet<>();
+  private final Set<String> haveRun = new HashSet<>();
   private final Runnable changed;
   private final int port = LocalPorts.next();
   private HttpServer server;
@@ -79,6 +80,8 @@ final class FakeWorkers implements AutoCloseable {
       found = list();
     } else if (action.equals("GET offsets") && !offsets.isEmpty()) {
       found = Map.of("offsets", offsets);
+    } else if (action.equals("GET offsets") && haveRun.contains(name)) {
+      found = Map.of("offsets", List.of(Map.of("partition", Map.of(), "offset", Map.of("seq", 1))));
     } else if (path[1].equals("connectors") && !action.startsWith("GET")) {
       change(action, name, body);
       changed.run();
@@ -109,9 +112,13 @@ final class FakeWorkers implements AutoCloseable {
     switch (action) {
       case "POST" -> connectors.put(name, settings(body.path("config")));
       case "PUT config" -> connectors.put(name, settings(body));
-      case "PUT resume" -> running.add(name);
+      case "PUT resume" -> {
+        running.add(name);
+        haveRun.add(name);
+      }
       case "PUT stop" -> running.remove(name);
       case "DELETE" -> {
+        haveRun.remove(name);
         running.remove(name);
         connectors.remove(name);
       }
