@@ -92,8 +92,13 @@ final class DamageMonitor {
     }
   }
 
+  /** Gives restarted tasks the whole {@link #stallTimeout}. */
+  void onRestart() {
+    progressedAt = time.now();
+  }
+
   void report(Damage damage) {
-    found = damage;
+    found = found == Damage.UNUSABLE_TOPICS ? found : damage;
   }
 
   /** Returns the damage that the caller must repair now. */

@@ -87,7 +87,11 @@ record LinkRepair(
         .anyMatch(
             each ->
                 each.getValue().lacksEntries()
-                    || (each.getValue().lacksPartition() && !link.hasNamedTopic(each.getKey())));
+                    || (!link.hasNamedTopic(each.getKey())
+                        && (each.getKey().isSource()
+                            ? each.getValue().lacksPartition()
+                            : each.getValue().lacksZstd()
+                                && !writesZstd(link.rolesAt(link.sideOf(each.getKey())), found))));
   }
 
   /**
@@ -138,6 +142,13 @@ record LinkRepair(
       List<Map<String, Object>> stored = workers.offsets(link, ETCD_SOURCE);
       repairs.requireHistory(SourceOffsets.lastRevision(stored, received, link.baseRevision()));
       long checkpoint = standby.checkpoint();
+      for (RegisteredConnector each : found.values()) {
+        // Such a topic is intact, and has the only copy of the revisions that the primary has
+        // compacted.
+        if (each.lacksZstd() && !canReplayAfter(sourceOffset(checkpoint, stored))) {
+          throw RsmException.fatal(String.join(" ", each.failures()));
+        }
+      }
       resumeAt(new Handover.Start(checkpoint, sourceOffset(checkpoint, stored)), damage, isDrained);
       repairs.recordRepair(checkpoint);
       return checkpoint;
@@ -197,7 +208,8 @@ record LinkRepair(
             standby);
     RegisteredConnector drained = workers.find(update.link()).get(ETCD_SINK);
     if (result.verdict() == Verdict.FAILED
-        && (drained == null || !(drained.failures().isEmpty() || drained.lacksEntries()))) {
+        && (drained == null
+            || !(drained.failures().isEmpty() || drained.lacksEntries() || drained.lacksZstd()))) {
       repairs.requireHistory(0);
       throw RsmException.fatal(
           "%s%nThe link keeps its topics. Fix that, then repeat this command."
@@ -237,5 +249,12 @@ record LinkRepair(
     } catch (RsmException e) {
       failure.addSuppressed(e);
     }
+  }
+
+  private static boolean writesZstd(
+      List<ConnectorRole> roles, Map<ConnectorRole, RegisteredConnector> found) {
+    return roles.stream()
+        .map(found::get)
+        .anyMatch(each -> each != null && each.setting(ConnectMirror.COMPRESSION).equals("zstd"));
   }
 }
