@@ -19,6 +19,7 @@ import io.picsou.rsm.etcd.internal.failover.LogSource;
 import io.picsou.rsm.etcd.internal.failover.RefusedException;
 import io.picsou.rsm.etcd.internal.failover.RepairNeededException;
 import io.picsou.rsm.etcd.internal.failover.Replication;
+import io.picsou.rsm.etcd.internal.failover.ReverseLog;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Connectors;
@@ -42,6 +43,7 @@ import java.util.stream.Stream;
 
 /** Runs the connector steps of a plan at the workers of both sides. Not thread-safe. */
 final class ConnectorReplication implements Replication {
+
   private final PairSession session;
   private final PairWorkers workers;
   private final ConnectMirror wanted;
@@ -94,6 +96,12 @@ final class ConnectorReplication implements Replication {
   private long handedOverAfter;
 
   private Position applied;
+
+  /** The link whose log a planned switch begins, or null. */
+  private ConnectMirror reverse;
+
+  /** Whether this command has created a link for a standby that was complete already. */
+  private boolean continuesCopy;
 
   /**
    * @param wanted the link to create if a new copy is needed
@@ -299,6 +307,10 @@ final class ConnectorReplication implements Replication {
   public void checkPlan(Request request, List<Step> steps) throws InterruptedException {
     update = null;
     isSwitch = request instanceof Request.Switch;
+    if (isSwitch && !steps.isEmpty()) {
+      // The name depends on the old primary's side, for which clients must not wait later.
+      reverse = session.logNames().forStart(direction(Step.Side.TARGET), false);
+    }
     if (!(request instanceof Request.Replicate)) {
       workers.keepTuningOf(link, observedLink());
     }
@@ -427,13 +439,70 @@ final class ConnectorReplication implements Replication {
 
   @Override
   public Link createConnectors() throws InterruptedException {
+    // The limits of a topic are known only if a worker creates it with these settings.
+    boolean knowsLimits =
+        Stream.of(ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SOURCE)
+            .allMatch(
+                role ->
+                    !wanted.hasNamedTopic(role)
+                        && wanted
+                            .settings(role)
+                            .keySet()
+                            .containsAll(
+                                List.of(
+                                    ConnectMirror.REQUEST_SIZE,
+                                    "topic.creation.default.max.message.bytes")));
+    return register(source().beginLog(knowsLimits ? wanted.largestRecord() : 0));
+  }
+
+  @Override
+  public Link createConnectorsAfter(long baseRevision) throws InterruptedException {
+    continuesCopy = true;
+    return register(baseRevision);
+  }
+
+  private Link register(long baseRevision) throws InterruptedException {
     link =
         ConnectMirror.withNewId(wanted.pair(), wanted.from(), wanted.to(), false)
-            .startingAfter(source().beginLog());
+            .startingAfter(baseRevision);
     for (ConnectorRole role : PairConnectors.CREATION_ORDER) {
       workers.create(link, role);
     }
     return new Link(link.id(), link.baseRevision());
+  }
+
+  @Override
+  public Optional<ReverseLog> reserveReverseLog() throws InterruptedException {
+    Optional<ReverseLog> log = reverse == null ? Optional.empty() : logOf(reverse);
+    if (log.isPresent()) {
+      session.logNames().reserve();
+    }
+    return log;
+  }
+
+  @Override
+  public Optional<Replication.Continuation> continuation(long promotedAt)
+      throws InterruptedException {
+    Optional<ReverseLog> log = logOf(wanted);
+    return log.isEmpty()
+        ? Optional.empty()
+        : log.get().find(session.etcd(wanted.from()), promotedAt);
+  }
+
+  /** The result is empty if only the workers can resolve the settings of the log. */
+  private Optional<ReverseLog> logOf(ConnectMirror direction) throws InterruptedException {
+    ConnectorRole role = ConnectorRole.ETCD_SOURCE;
+    String onRestore = role.effectiveValue(direction.settings(role), EtcdConfig.ON_RESTORE);
+    String leases = role.effectiveValue(direction.settings(role), EtcdConfig.LEASES);
+    if (onRestore.contains("${") || leases.contains("${")) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new ReverseLog(
+            session.site(direction, direction.to()),
+            direction.name(role),
+            onRestore.equals("fail"),
+            !leases.equals("false")));
   }
 
   private LogSource source() throws InterruptedException {
@@ -475,8 +544,11 @@ final class ConnectorReplication implements Replication {
   private void applyUpdate(Map<ConnectorRole, RegisteredConnector> found, Standby standby)
       throws InterruptedException {
     Reconciler reconciler = session.reconciler(link);
-    LinkRepair.findLostOffsets(workers, link, found, standby.checkpoint())
-        .ifPresent(damage::report);
+    // After a planned switch, the checkpoint exists before the sources have any offset.
+    if (!session.site(link, link.to()).awaitsFirstEntry()) {
+      LinkRepair.findLostOffsets(workers, link, found, standby.checkpoint())
+          .ifPresent(damage::report);
+    }
     Optional<Damage> known = damage.take();
     if (known.isPresent()) {
       repair(found, standby, known.get());
@@ -558,7 +630,7 @@ final class ConnectorReplication implements Replication {
         reconciler.run(new Goal.Healthy(handedOverAfter, restartedAt, session.timeout()), null);
     // A new copy has crossed the link. Otherwise the keys may be equal because the source is idle.
     // The probe comes this late so that no task with former settings can deliver it.
-    boolean probes = result.verdict() == Verdict.REACHED && update != null;
+    boolean probes = result.verdict() == Verdict.REACHED && (update != null || continuesCopy);
     if (probes) {
       long sequence =
           SourceOffsets.sequenceOf(
@@ -637,7 +709,8 @@ final class ConnectorReplication implements Replication {
             : lostOffsets.stream()
                 .map(SourceOffsets::sequence)
                 .reduce(drain.findEndOfSourceTopic(), Math::max);
-    Result result = drain.finish(standby(position, drain.found()), lastAtSource);
+    boolean isUnused = session.site(wanted, wanted.to()).awaitsFirstEntry();
+    Result result = drain.finish(standby(position, drain.found()), lastAtSource, isUnused);
     if (expectsQuiet
         && result.verdict() != Verdict.FAILED
         && !session.drainRequests().staysQuiet()) {

@@ -357,10 +357,16 @@ record Explanations(Site source, Site target, Operator operator) {
     } else if (step instanceof Step.Seed) {
       return "make %s a standby, and copy %s from %s"
           .formatted(targetName(), source.scope(), sourceName());
+    } else if (step instanceof Step.Rejoin) {
+      return "make %s a standby that continues from the promotion of %s"
+          .formatted(targetName(), sourceName());
     } else if (step instanceof Step.ResumeConnectors) {
       return "start the connectors that do not run";
     } else if (step instanceof Step.AwaitCopy) {
       return "wait until %s equals %s".formatted(targetName(), sourceName());
+    } else if (step instanceof Step.ReadAhead) {
+      return "read the keys of %s and %s while clients still write"
+          .formatted(sourceName(), targetName());
     } else if (step instanceof Step.AwaitLastWrites) {
       return "wait until the clients of %s have stopped and %s equals it"
           .formatted(sourceName(), targetName());

@@ -1,11 +1,14 @@
 package io.picsou.rsm.etcd.internal.failover;
 
+import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.planner.Baseline;
 import io.picsou.rsm.etcd.internal.planner.Baseline.Verdict;
 import io.picsou.rsm.etcd.internal.planner.Deletions;
 import io.picsou.rsm.etcd.internal.planner.Differences;
+import io.picsou.rsm.etcd.internal.promotion.KeyIndex;
 import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.KeyText;
@@ -62,13 +65,23 @@ final class KeyComparison {
         reader(other, otherPages, otherRevision, /* keysOnly= */ false));
   }
 
+  /** Returns an empty index of the replicated keys of either site, with their {@link #digest}s. */
+  KeyIndex newIndex(Site site) {
+    return new KeyIndex(
+        site.config(),
+        site.replicatedKeys(),
+        site.root().size(),
+        this::isReplicated,
+        (key, value) -> digest(value));
+  }
+
+  static ByteString digest(ByteString value) {
+    return ByteString.copyFrom(Hashing.sha256().hashBytes(value.toByteArray()).asBytes());
+  }
+
   private Page.Reader reader(Site site, KeyPages pages, long revision, boolean keysOnly) {
     return pages.at(
-        revision,
-        site.scope().keys().without(site.reserved().prefixes()),
-        keysOnly,
-        site.root().size(),
-        this::isReplicated);
+        revision, site.replicatedKeys(), keysOnly, site.root().size(), this::isReplicated);
   }
 
   private boolean isReplicated(ByteString suffix) {
@@ -122,6 +135,11 @@ final class KeyComparison {
             baseline.verdictAfter(
                 atPromotion.lookUp(keys.suffix(), item -> item.value().equals(value)));
       }
+      if (verdict == Verdict.DIVERGED
+          && baseline.history() == Baseline.History.REJOINING
+          && wasDetached(key, keys.targetItem())) {
+        verdict = Verdict.SUPERSEDED;
+      }
       if (verdict != Verdict.EXPENDABLE) {
         saver.save(verdict, key, keys.targetItem());
       }
@@ -135,5 +153,14 @@ final class KeyComparison {
       }
     }
     return new Differences(diverged, examples, notDiverged);
+  }
+
+  /** Returns whether a key of the other site was last written together with its lease record. */
+  private boolean wasDetached(ByteString key, Page.Item item) throws InterruptedException {
+    ByteString record =
+        LeaseKeys.of(other.checkpointKey(), other.config().appliedPrefix()).record(key);
+    return item != null
+        && other.etcd().get("reading a lease record", record, 0).getModRevision()
+            == item.revision();
   }
 }

@@ -65,6 +65,7 @@ final class PromotionPlanner {
       }
       steps.addAll(
           List.of(
+              new Step.ReadAhead(),
               new Step.Confirm(),
               new Step.AwaitLastWrites(),
               new Step.Fence(promoting, /* requiresComplete= */ false)));
@@ -165,6 +166,7 @@ final class PromotionPlanner {
     List<Step> steps = new ArrayList<>();
     if (target.role() == Role.STANDBY) {
       if (connectors.atTarget() == Presence.UNREACHABLE
+          && !target.isRejoining()
           && !allowIncomplete
           && (target.checkpoint() == null || !target.checkpoint().hasDiverged())) {
         return Plan.refuse(Refusal.CANNOT_DRAIN);
