@@ -13,6 +13,7 @@ import io.picsou.cli.rest.RestLogin;
 import io.picsou.cli.rest.RestSecurity;
 import io.picsou.cli.status.PairReport;
 import io.picsou.cli.status.ParallelQuery;
+import io.picsou.rsm.etcd.internal.failover.CopyProgress;
 import io.picsou.rsm.etcd.internal.failover.SiteStatus;
 import io.picsou.rsm.etcd.internal.failover.StandbyHistory;
 import java.io.IOException;
@@ -148,6 +149,23 @@ final class PairStatusCommand implements Callable<Integer> {
     return problems;
   }
 
+  /** Returns how much of the copy is done, or null if that is unknown. */
+  private Integer askPercent(ConnectMirror given) throws InterruptedException {
+    Callable<List<Integer>> query =
+        () -> {
+          try (PairSession session = open(given.pair(), login.security())) {
+            session.contactEtcd();
+            ConnectMirror link = session.logNames().current(given, /* sourceIsLost= */ true);
+            return CopyProgress.read(session.site(link, link.from()), session.site(link, link.to()))
+                .map(CopyProgress::percent)
+                .stream()
+                .toList();
+          }
+        };
+    return new ParallelQuery(Duration.ofSeconds(timeoutSeconds))
+        .run(Map.of("The etcd clusters", query)).stream().findFirst().orElse(null);
+  }
+
   private static List<Response> askWorkers(Pair pair, RestSecurity security, Side side)
       throws InterruptedException {
     List<Response> responses = new ArrayList<>();
@@ -183,7 +201,7 @@ final class PairStatusCommand implements Callable<Integer> {
           primaries.isEmpty()
               ? "No side records a primary. Start the pair, or repeat an interrupted failover."
               : "Both sides claim to be the primary, which is a split brain.");
-      return new PairReport(null, null, null, null, problems, List.of());
+      return new PairReport(null, null, null, null, null, problems, List.of());
     }
     ConnectMirror link = linkFrom(pair, primaries.get(0));
     SiteStatus copy = sites.get(link.to());
@@ -211,6 +229,7 @@ final class PairStatusCommand implements Callable<Integer> {
         link.from().name(),
         hasCopy ? link.to().name() : null,
         hasCopy ? copy.ageSeconds() : null,
+        hasCopy && copy.isIncomplete() && sites.containsKey(link.from()) ? askPercent(link) : null,
         placement.survives(),
         problems,
         Stream.concat(

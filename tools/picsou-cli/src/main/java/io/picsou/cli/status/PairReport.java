@@ -11,12 +11,14 @@ import java.util.stream.Stream;
  * The result of {@code picsou connect status}. The component names are those of its JSON output. A
  * value that is unknown is null.
  *
+ * @param copiedPercent how much of an incomplete copy is done
  * @param risks one sentence for each worker whose loss would stop or pause the copy
  */
 public record PairReport(
     String primary,
     String standby,
     Double ageSeconds,
+    Integer copiedPercent,
     Boolean survivesWorkerLoss,
     List<String> problems,
     List<String> risks) {
@@ -38,6 +40,9 @@ public record PairReport(
         standby == null
             ? "No standby was found."
             : new CopyStatus(primary + " in " + standby, ageSeconds).sentence());
+    if (copiedPercent != null) {
+      out.println(copiedPercent + "% of the keys are copied.");
+    }
     if (survivesWorkerLoss == null) {
       out.println("It is unknown whether the copy would survive the loss of any one worker.");
     } else if (survivesWorkerLoss) {
