@@ -440,18 +440,17 @@ final class ConnectorReplication implements Replication {
   @Override
   public Link createConnectors() throws InterruptedException {
     // The limits of a topic are known only if a worker creates it with these settings.
-    boolean knowsLimits =
-        Stream.of(ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SOURCE)
-            .allMatch(
-                role ->
-                    !wanted.hasNamedTopic(role)
-                        && wanted
-                            .settings(role)
-                            .keySet()
-                            .containsAll(
-                                List.of(
-                                    ConnectMirror.REQUEST_SIZE,
-                                    "topic.creation.default.max.message.bytes")));
+    boolean knowsLimits = true;
+    for (ConnectorRole role : List.of(ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SOURCE)) {
+      knowsLimits &=
+          !wanted.hasNamedTopic(role)
+              && workers
+                  .forNewTopic(wanted, role)
+                  .keySet()
+                  .containsAll(
+                      List.of(
+                          ConnectMirror.REQUEST_SIZE, "topic.creation.default.max.message.bytes"));
+    }
     return register(source().beginLog(knowsLimits ? wanted.largestRecord() : 0));
   }
 

@@ -126,8 +126,15 @@ final class ReplicationPlanner {
     return null;
   }
 
+  /** A demotion for some of the keys says nothing about the primary of the others. */
   private boolean isSuperseded(RoleRecord promoted) {
-    return source.records().stream().anyMatch(each -> each.supersedes(promoted));
+    return source.records().stream()
+        .filter(
+            each ->
+                each.role() != Role.DEMOTED
+                    || each.scope().contains(promoted.scope())
+                    || each.scope().contains(source.scope()))
+        .anyMatch(each -> each.supersedes(promoted));
   }
 
   private Refusal reasonToKeep(RoleRecord promoted) {

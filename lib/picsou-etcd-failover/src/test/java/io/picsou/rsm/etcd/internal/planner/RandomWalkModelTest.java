@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +44,10 @@ import org.junit.jupiter.api.Test;
 @Tag("slow")
 class RandomWalkModelTest {
   private static final int WALKS = Integer.getInteger("picsou.walks", 4_000);
+
+  /** Later seeds that have found a bug. */
+  private static final int[] FAILED_SEEDS = {7_344, 9_646};
+
   private static final int MAX_EVENTS = 60;
 
   @Test
@@ -50,7 +55,8 @@ class RandomWalkModelTest {
     Set<Refusal> refusals = EnumSet.noneOf(Refusal.class);
     Map<String, Walk> shortest = new TreeMap<>();
     int rejoins = 0;
-    for (int seed = 0; seed < WALKS; seed++) {
+    for (int seed :
+        IntStream.concat(IntStream.range(0, WALKS), IntStream.of(FAILED_SEEDS)).toArray()) {
       Walk walk = new Walk(seed, refusals);
       try {
         walk.run();
