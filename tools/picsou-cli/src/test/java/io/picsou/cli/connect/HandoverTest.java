@@ -327,6 +327,7 @@ class HandoverTest {
   @Test
   void aRunningLinkGetsAQuorumOfOneWithoutNewTopics() throws InterruptedException {
     begin(file("0", "012", false));
+    model.settings(ConnectorRole.PICSOU_SINK).remove(ConnectMirror.ACK_QUORUM);
     start(file("0", "012", false), NEVER, null);
     assertThat(model.changes()).isOne();
     assertThat(model.settings(ConnectorRole.PICSOU_SINK))
