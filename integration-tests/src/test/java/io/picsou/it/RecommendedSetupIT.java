@@ -4,7 +4,6 @@ import static io.picsou.it.PairFixture.connect;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.picsou.local.LocalPorts;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.testkit.ConnectWorkers;
@@ -45,7 +44,7 @@ class RecommendedSetupIT {
       Path pair =
           Files.writeString(
               WORK.resolve("pair.properties"),
-              side("a", clusterA, workers) + side("b", clusterB, workers));
+              PairLines.side("a", clusterA, workers) + PairLines.side("b", clusterB, workers));
       a.put("app/old", "1");
       a.put("unrelated", "1");
       connect(pair, 0, "start", "a", "b");
@@ -102,18 +101,5 @@ class RecommendedSetupIT {
     Properties settings = new Properties();
     settings.load(new StringReader(block.group(1)));
     return settings;
-  }
-
-  static String side(String name, EtcdCluster etcd, ConnectWorkers workers) {
-    int first = LocalPorts.range(REPLICAS);
-    return """
-        %1$s.etcd.endpoints=%2$s
-        %1$s.etcd.include.prefixes=app/
-        %1$s.workers=%3$s
-        %1$s.picsou.receiving.places=127.0.0.1:%4$d-%5$d
-        %1$s.picsou.listen=127.0.0.1:%4$d-%5$d
-        """
-        .formatted(
-            name, etcd.endpoints(), String.join(",", workers.urls()), first, first + REPLICAS - 1);
   }
 }

@@ -72,7 +72,7 @@ class SwitchSpeedIT {
       Path pair =
           Files.writeString(
               directory.resolve("pair.properties"),
-              RecommendedSetupIT.side("a", a, worker) + RecommendedSetupIT.side("b", b, worker));
+              PairLines.side("a", a, worker) + PairLines.side("b", b, worker));
       print("first copy", time(pair, "Copying", "has all", "start", "a", "b"));
       print("switch without a bump", clientsWait(pair, "b"));
       assertHasAllKeys(b);
