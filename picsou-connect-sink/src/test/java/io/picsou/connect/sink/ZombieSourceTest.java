@@ -96,7 +96,10 @@ class ZombieSourceTest {
     assertThatThrownBy(this::work)
         .isExactlyInstanceOf(ConnectException.class)
         .hasMessageContaining("is entry 5002, but entry 5001 belongs there");
-    assertThat(worker.seeks).hasSizeLessThan(8).contains(0L);
+    assertThat(worker.seeks)
+        .as("back to the start, and twice to the last record")
+        .hasSizeLessThan(8)
+        .endsWith(0L, 5_008L, 5_008L);
   }
 
   @Test

@@ -160,7 +160,8 @@ final class ConnectorReplication implements Replication {
                     .setting(ConnectorRole.ETCD_SINK, EtcdConfig.FOREIGN_KEYS)
                     .equals("replace"),
             Connectors.Backlog.UNKNOWN,
-            problem(direction, atSource, sending, atTarget, receiving));
+            problem(direction, atSource, sending, atTarget, receiving),
+            /* restorable= */ false);
     if (reader != Step.Side.SOURCE) {
       return observed;
     }

@@ -143,7 +143,12 @@ record Handover(
     Result result =
         reconciler.run(
             new Goal.Drained(
-                sinkSettings, sink.runsAllTasks(), lastAtSource, /* isFinal= */ true, timeout),
+                sinkSettings,
+                sink.runsAllTasks(),
+                lastAtSource,
+                /* isFinal= */ true,
+                /* isUnused= */ workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE) == 0,
+                timeout),
             standby);
     if (result.verdict() == Verdict.FAILED) {
       if (LinkRepair.hasReadItsTopic(workers.find(link).get(ConnectorRole.ETCD_SINK), standby)) {

@@ -163,15 +163,11 @@ record LinkRepair(
     ConnectMirror link = update.link();
     boolean isRepeated = damage == Damage.SUSPECTED && repairs.wasRepairedAt(start.checkpoint());
     boolean canReplay = canReplayAfter(start.sourceOffset());
-    if (!update.needsHandover() && damage != Damage.UNUSABLE_TOPICS) {
-      // Earlier offsets only repeat records. If the workers forbid these requests, the link can
-      // still continue.
-      workers.moveReplicas(link, PICSOU_SOURCE, SourceOffsets.ofReceiver(start.checkpoint()));
-      if (canReplay) {
-        workers.moveReplicas(link, ETCD_SOURCE, start.sourceOffset());
-      }
-      if (isRepeated || !canReplay || !isDrained) {
-        keepTopics(isRepeated);
+    if (!update.needsHandover()) {
+      boolean areUsable = damage != Damage.UNUSABLE_TOPICS;
+      boolean isRewound = rewind(start, canReplay || !areUsable);
+      if (!isRewound || (areUsable && (isRepeated || !canReplay || !isDrained))) {
+        keepTopics(isRepeated && isRewound && canReplay);
         return;
       }
     }
@@ -184,6 +180,31 @@ record LinkRepair(
         new Handover(workers, update.withHandover(), reconciler, standby, primary, timeout);
     handover.announce();
     handover.finish(start);
+  }
+
+  /**
+   * Moves the sources back in their present topics, where that only repeats records. Returns false
+   * if the workers forbid it. A handover would then stop halfway, but a snapshot can still heal the
+   * link.
+   */
+  private boolean rewind(Handover.Start start, boolean includesEtcdSource)
+      throws InterruptedException {
+    try {
+      workers.moveReplicas(
+          update.link(), PICSOU_SOURCE, SourceOffsets.ofReceiver(start.checkpoint()));
+      if (includesEtcdSource) {
+        workers.moveReplicas(update.link(), ETCD_SOURCE, start.sourceOffset());
+      }
+      return true;
+    } catch (RsmException e) {
+      if (e.retriable()) {
+        throw e;
+      }
+      workers.say(
+          "warning: %s may be incomplete until a snapshot has ended, because the offsets cannot be changed: %s"
+              .formatted(update.link().to().name(), e.getMessage()));
+      return false;
+    }
   }
 
   private void keepTopics(boolean isRepeated) throws InterruptedException {
@@ -204,7 +225,13 @@ record LinkRepair(
     reconciler.require(Goal.Running.of(ETCD_SINK, settings));
     Result result =
         reconciler.run(
-            new Goal.Drained(settings, sink.runsAllTasks(), 0, /* isFinal= */ true, limit),
+            new Goal.Drained(
+                settings,
+                sink.runsAllTasks(),
+                0,
+                /* isFinal= */ true,
+                /* isUnused= */ false,
+                limit),
             standby);
     RegisteredConnector drained = workers.find(update.link()).get(ETCD_SINK);
     if (result.verdict() == Verdict.FAILED

@@ -55,6 +55,7 @@ final class LinkModel implements Standby {
   private final List<String> output = new ArrayList<>();
   private Predicate<Map<String, String>> failsSink = sink -> false;
   private boolean isCut;
+  private String forbiddenMethod = "";
 
   /** The topics that have lost records, and so may have gaps. */
   private final Set<String> damaged = new TreeSet<>();
@@ -173,6 +174,10 @@ final class LinkModel implements Standby {
   void loseConnector(ConnectorRole role) {
     loseOffsets(role);
     deleted.add(role);
+  }
+
+  void forbid(String method) {
+    forbiddenMethod = method;
   }
 
   void useOldPlugins() {
@@ -355,6 +360,9 @@ final class LinkModel implements Standby {
   }
 
   private RestResponse answer(ConnectMirror link, Request request) {
+    if (request.method().equals(forbiddenMethod)) {
+      return new RestResponse(403, "forbidden");
+    }
     String[] path = request.path().split("[/?]", -1);
     Object body = Map.of();
     if (request.path().startsWith("/connectors?")) {

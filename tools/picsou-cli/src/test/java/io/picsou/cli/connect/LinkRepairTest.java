@@ -147,6 +147,27 @@ class LinkRepairTest {
   }
 
   @Test
+  void aRepeatedRepairRequestsASnapshotOfCompactedRevisions() throws InterruptedException {
+    begin();
+    model.setCut(true);
+    start();
+    clusters.compacted = Long.MAX_VALUE;
+    start();
+    assertThat(generation()).isOne();
+    assertThat(clusters.snapshots).isEqualTo(2);
+  }
+
+  @Test
+  void lostConnectorsNeedNoPermissionToChangeOffsets() throws InterruptedException {
+    begin();
+    List.of(ConnectorRole.values()).forEach(model::loseConnector);
+    model.forbid("PATCH");
+    start();
+    assertFollows();
+    assertThat(clusters.snapshots).isOne();
+  }
+
+  @Test
   void aTopicThatHasCompactedRevisionsRefillsARebuiltKafka() throws InterruptedException {
     begin();
     clusters.compacted = Long.MAX_VALUE;
@@ -213,10 +234,14 @@ class LinkRepairTest {
     ConnectMirror link = LinkModel.link(file);
     PairWorkers workers = model.workers(link);
     Reconciler reconciler = model.reconciler(link);
-    MissingConnectors.of(workers, link, workers.find(link), 100).register(reconciler);
+    MissingConnectors missing = MissingConnectors.of(workers, link, workers.find(link), 100);
+    missing.register(reconciler);
     Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
     LinkUpdate update = LinkUpdate.plan(workers, link, found);
-    Optional<Damage> damage = LinkRepair.findLostOffsets(workers, link, found, model.checkpoint());
+    DamageMonitor monitor = new DamageMonitor(TIMEOUT, new FakeTime(() -> {}));
+    missing.damage().ifPresent(monitor::report);
+    LinkRepair.findLostOffsets(workers, link, found, model.checkpoint()).ifPresent(monitor::report);
+    Optional<Damage> damage = monitor.take();
     if (damage.isPresent()) {
       repair(link, damage.get());
     } else if (update.needsHandover()) {

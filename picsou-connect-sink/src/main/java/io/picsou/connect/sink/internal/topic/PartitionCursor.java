@@ -47,7 +47,7 @@ public final class PartitionCursor {
     }
   }
 
-  /** What is known about the entries that were passed in search of the next one. */
+  /** The state of a search, which records the later entries that the cursor has read. */
   private static final class Search {
     /** The offsets of snapshot starts by their sequence numbers. */
     final TreeMap<Long, Long> snapshots = new TreeMap<>();

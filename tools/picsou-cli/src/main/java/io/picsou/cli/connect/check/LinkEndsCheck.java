@@ -34,7 +34,7 @@ public final class LinkEndsCheck {
   private final Map<String, String> senders;
   private final Map<String, String> receivers;
 
-  /** What is wrong, by a name for the rule that does not depend on any value. */
+  /** The findings by the name of their rule. The name contains no value of a setting. */
   private final Map<String, Finding> findings = new LinkedHashMap<>();
 
   private LinkEndsCheck(ConnectMirror link, Function<ConnectorRole, Map<String, String>> settings) {

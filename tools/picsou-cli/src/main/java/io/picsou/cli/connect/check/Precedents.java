@@ -11,7 +11,7 @@ import java.util.Map;
 /** Finds the connector that shows which settings work at a side. Not thread-safe. */
 public final class Precedents {
   /**
-   * What is known of a connector's predecessor.
+   * The registered connector from which a new configuration inherits its tuning.
    *
    * @param connector null if there is none
    * @param isBinding whether its successor must not try further defaults on Kafka's clients

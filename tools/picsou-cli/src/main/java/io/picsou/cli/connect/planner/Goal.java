@@ -84,7 +84,8 @@ public sealed interface Goal {
    * @param expected the last entry in the primary's topic, or 0. The link gets time to deliver it
    * @param isFinal whether the receivers are stopped first, so that no entry can follow
    * @param timeout the longest time to wait without progress
-   * @param isUnused whether the link has applied nothing since a planned switch
+   * @param isUnused whether the link is not known to have delivered an entry, so that its topic may
+   *     not exist
    */
   record Drained(
       Map<String, String> sinkSettings,
@@ -94,16 +95,6 @@ public sealed interface Goal {
       boolean isUnused,
       Duration timeout)
       implements Goal {
-    /** Creates the goal for a link whose topic must exist. */
-    public Drained(
-        Map<String, String> sinkSettings,
-        boolean sinkWasRunning,
-        long expected,
-        boolean isFinal,
-        Duration timeout) {
-      this(sinkSettings, sinkWasRunning, expected, isFinal, /* isUnused= */ false, timeout);
-    }
-
     @Override
     public List<ConnectorRole> roles() {
       return List.of(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SINK);

@@ -25,18 +25,6 @@ public record Connectors(
     Backlog backlog,
     String problem,
     boolean restorable) {
-  /** Creates an observation of connectors that cannot be restored. */
-  public Connectors(
-      Presence atSource,
-      Presence atTarget,
-      String link,
-      long baseRevision,
-      boolean replacing,
-      Backlog backlog,
-      String problem) {
-    this(atSource, atTarget, link, baseRevision, replacing, backlog, problem, false);
-  }
-
   /**
    * What is known about the topics of a link.
    *
@@ -54,7 +42,8 @@ public record Connectors(
 
   /** The observation of a command that does not manage connectors. */
   public static final Connectors UNMANAGED =
-      new Connectors(Presence.UNMANAGED, Presence.UNMANAGED, "", 0, false, Backlog.UNKNOWN, "");
+      new Connectors(
+          Presence.UNMANAGED, Presence.UNMANAGED, "", 0, false, Backlog.UNKNOWN, "", false);
 
   /** Which of one side's two connectors are registered. */
   public enum Presence {

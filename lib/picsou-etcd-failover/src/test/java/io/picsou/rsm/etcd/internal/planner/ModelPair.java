@@ -289,7 +289,7 @@ final class ModelPair {
                 true,
                 false);
     Connectors found =
-        new Connectors(presence(from, link.atSource()), atTarget, id, 0, false, backlog, "");
+        new Connectors(presence(from, link.atSource()), atTarget, id, 0, false, backlog, "", false);
     ModelCluster target = sides[1 - from];
     // The model keeps the ID of a link whose connectors are lost, and forgets that of a removed
     // one.
