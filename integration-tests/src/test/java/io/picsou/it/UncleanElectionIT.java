@@ -175,13 +175,27 @@ class UncleanElectionIT {
     await("the unclean election")
         .atMost(TIMEOUT)
         .ignoreExceptions()
-        .until(
-            () -> {
-              admin.electLeaders(ElectionType.UNCLEAN, damaged).partitions().get();
-              return areInSync(admin, damaged, Set.of(STALE));
-            });
+        .until(() -> electStaleReplica(damaged));
     brokers.start(LEADER - 1);
     awaitInSync(admin, damaged, Set.of(LEADER, STALE));
+  }
+
+  /**
+   * Each attempt has a new client, because an old one may keep the dead broker as its controller.
+   */
+  private boolean electStaleReplica(Set<TopicPartition> partitions) throws Exception {
+    Map<String, Object> settings =
+        Map.of(
+            "bootstrap.servers",
+            brokers.bootstrap(),
+            "request.timeout.ms",
+            5_000,
+            "default.api.timeout.ms",
+            5_000);
+    try (Admin admin = Admin.create(settings)) {
+      admin.electLeaders(ElectionType.UNCLEAN, partitions).partitions().get();
+      return areInSync(admin, partitions, Set.of(STALE));
+    }
   }
 
   private static Map<TopicPartition, Long> ends(Admin admin, Set<TopicPartition> partitions)
