@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -79,9 +80,7 @@ class UncleanElectionIT {
     try (brokers;
         EtcdCluster a = EtcdCluster.start(WORK.resolve("a"), 3);
         EtcdCluster b = EtcdCluster.start(WORK.resolve("b"), 3);
-        Admin admin =
-            Admin.create(Map.<String, Object>of("bootstrap.servers", brokers.bootstrap()));
-        ConnectProcess worker = startWorker(admin, plugins);
+        ConnectProcess worker = startWorker(plugins);
         client) {
       Files.writeString(
           pair,
@@ -91,7 +90,7 @@ class UncleanElectionIT {
       client.writeTo(a);
       start();
 
-      loseTails(admin, 1);
+      loseTails(1);
       client.awaitReplicationTo(b);
       for (String sink : List.of("a-to-b-picsou-sink", "a-to-b-etcd-sink")) {
         // A running sink may have read the records before they were lost. These have to pass the
@@ -101,17 +100,14 @@ class UncleanElectionIT {
       assertThat(start()).doesNotContain("Repairing");
 
       worker.rest().reset("a-to-b-etcd-sink");
-      loseTails(admin, 3);
+      loseTails(3);
       assertThat(start()).contains("Repairing the link").doesNotContain("registered", "incomplete");
       client.assertEachKeyWasWrittenOnce(b);
     }
   }
 
-  private ConnectProcess startWorker(Admin admin, Path plugins) {
-    await()
-        .atMost(TIMEOUT)
-        .ignoreExceptions()
-        .until(() -> admin.describeCluster().nodes().get().size() == 3);
+  private ConnectProcess startWorker(Path plugins) {
+    awaitBrokers("three brokers", admin -> admin.describeCluster().nodes().get().size() == 3);
     Map<String, String> settings =
         new HashMap<>(
             Map.of(
@@ -143,10 +139,10 @@ class UncleanElectionIT {
    * Makes the first partitions of both topics lose what was written while one of their two replicas
    * was down.
    */
-  private void loseTails(Admin admin, int partitions) throws Exception {
+  private void loseTails(int partitions) throws Exception {
     Set<TopicPartition> damaged = new HashSet<>();
     Map<TopicPartition, Optional<NewPartitionReassignment>> placement = new HashMap<>();
-    for (String topic : admin.listTopics().names().get()) {
+    for (String topic : request("the topics", admin -> admin.listTopics().names().get())) {
       for (int index = 0; topic.startsWith("a-to-b-") && index < 3; index++) {
         TopicPartition partition = new TopicPartition(topic, index);
         if (index < partitions) {
@@ -160,30 +156,44 @@ class UncleanElectionIT {
       }
     }
     assertThat(damaged).hasSize(2 * partitions);
-    admin.alterPartitionReassignments(placement).all().get();
-    awaitInSync(admin, damaged, Set.of(LEADER, STALE));
+    request("the reassignment", admin -> admin.alterPartitionReassignments(placement).all().get());
+    awaitInSync(damaged, Set.of(LEADER, STALE));
 
     brokers.process(STALE - 1).close();
-    awaitInSync(admin, damaged, Set.of(LEADER));
-    for (Map.Entry<TopicPartition, Long> end : ends(admin, damaged).entrySet()) {
-      await("records that only the leader has")
-          .atMost(TIMEOUT)
-          .until(() -> ends(admin, damaged).get(end.getKey()) > end.getValue() + 100);
-    }
+    awaitInSync(damaged, Set.of(LEADER));
+    Map<TopicPartition, Long> before = request("the end offsets", admin -> ends(admin, damaged));
+    repeat(
+        "records that only the leader has",
+        admin -> ends(admin, damaged),
+        now -> damaged.stream().allMatch(each -> now.get(each) > before.get(each) + 100));
     brokers.process(LEADER - 1).close();
     brokers.start(STALE - 1);
-    await("the unclean election")
-        .atMost(TIMEOUT)
-        .ignoreExceptions()
-        .until(() -> electStaleReplica(damaged));
+    awaitBrokers(
+        "the unclean election",
+        admin -> {
+          admin.electLeaders(ElectionType.UNCLEAN, damaged).partitions().get();
+          return areInSync(admin, damaged, Set.of(STALE));
+        });
     brokers.start(LEADER - 1);
-    awaitInSync(admin, damaged, Set.of(LEADER, STALE));
+    awaitInSync(damaged, Set.of(LEADER, STALE));
+  }
+
+  private interface Request<T> {
+    T send(Admin admin) throws Exception;
+  }
+
+  private void awaitBrokers(String description, Request<Boolean> condition) {
+    repeat(description, condition, holds -> holds);
+  }
+
+  private <T> T request(String description, Request<T> request) {
+    return repeat(description, request, response -> true);
   }
 
   /**
-   * Each attempt has a new client, because an old one may keep the dead broker as its controller.
+   * Each attempt has a new client, because an old one may know only brokers that are dead by now.
    */
-  private boolean electStaleReplica(Set<TopicPartition> partitions) throws Exception {
+  private <T> T repeat(String description, Request<T> request, Predicate<T> isExpected) {
     Map<String, Object> settings =
         Map.of(
             "bootstrap.servers",
@@ -192,10 +202,17 @@ class UncleanElectionIT {
             5_000,
             "default.api.timeout.ms",
             5_000);
-    try (Admin admin = Admin.create(settings)) {
-      admin.electLeaders(ElectionType.UNCLEAN, partitions).partitions().get();
-      return areInSync(admin, partitions, Set.of(STALE));
-    }
+    return await(description)
+        .atMost(TIMEOUT)
+        .pollInterval(Duration.ofMillis(500))
+        .ignoreExceptions()
+        .until(
+            () -> {
+              try (Admin admin = Admin.create(settings)) {
+                return request.send(admin);
+              }
+            },
+            isExpected);
   }
 
   private static Map<TopicPartition, Long> ends(Admin admin, Set<TopicPartition> partitions)
@@ -205,11 +222,8 @@ class UncleanElectionIT {
         each -> each.offset());
   }
 
-  private static void awaitInSync(Admin admin, Set<TopicPartition> partitions, Set<Integer> nodes) {
-    await(nodes + " are in sync")
-        .atMost(TIMEOUT)
-        .ignoreExceptions()
-        .until(() -> areInSync(admin, partitions, nodes));
+  private void awaitInSync(Set<TopicPartition> partitions, Set<Integer> nodes) {
+    awaitBrokers(nodes + " are in sync", admin -> areInSync(admin, partitions, nodes));
   }
 
   private static boolean areInSync(Admin admin, Set<TopicPartition> partitions, Set<Integer> nodes)
