@@ -55,10 +55,12 @@
 
     <!-- Each version is declared here, and only here. The first is Picsou's own. -->
     <revision>1.3.0</revision>
-    <grpc.version>1.83.1</grpc.version>
-    <protobuf.version>3.25.8</protobuf.version>
-    <netty.version>4.2.21.Final</netty.version>
-    <zstd.version>1.5.7-28</zstd.version>
+    <grpc.version>1.86.0</grpc.version>
+    <protobuf.version>3.25.9</protobuf.version>
+    <netty.version>4.2.22.Final</netty.version>
+    <zstd.version>1.6.0-3</zstd.version>
+    <lz4.version>1.16.0</lz4.version>
+    <snappy.version>1.1.10.12</snappy.version>
     <kafka.version>3.7.0</kafka.version>
     <!-- The plugins are compiled against the version above, and also tested in a worker of this version. The command ships it. -->
     <kafka.newest.version>4.4.0</kafka.newest.version>
@@ -74,13 +76,13 @@
     <jmx-exporter.version>1.0.1</jmx-exporter.version>
     <slf4j.version>1.7.36</slf4j.version>
     <picocli.version>4.7.7</picocli.version>
-    <jackson.version>2.21.7</jackson.version>
+    <jackson.version>2.23.1</jackson.version>
     <msgpack.version>0.9.12</msgpack.version>
     <prometheus.version>1.4.3</prometheus.version>
     <progressbar.version>0.10.1</progressbar.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <xchart.version>4.0.3</xchart.version>
-    <xz.version>1.9</xz.version>
+    <xz.version>1.13</xz.version>
 
     <junit.version>5.13.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
@@ -388,12 +390,12 @@
       <dependency>
         <groupId>com.google.errorprone</groupId>
         <artifactId>error_prone_annotations</artifactId>
-        <version>2.50.0</version>
+        <version>2.51.0</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
-        <version>33.6.0-jre</version>
+        <version>33.7.2-jre</version>
       </dependency>
       <!-- Transitive of the Kafka broker and Connect worker that tests run (kafka-dist) only. -->
       <dependency>

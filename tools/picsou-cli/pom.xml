@@ -17,6 +17,22 @@
     <kafka.version>${kafka.newest.version}</kafka.version>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- The codecs of Kafka's client. Only the command ships them, so test workers keep the versions of their Kafka. -->
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial.snappy</groupId>
+        <artifactId>snappy-java</artifactId>
+        <version>${snappy.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>io.picsou</groupId>
