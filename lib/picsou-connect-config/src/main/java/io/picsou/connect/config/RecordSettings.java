@@ -56,8 +56,7 @@ public final class RecordSettings {
     Setting.inPlace(def, PACKED, ConfigDef.Type.BOOLEAN, false)
         .documentedAs(
             "Packs small entries into records of up to 512 kB, which raises their"
-                + " throughput several times. Only Picsou's sinks and converter can read the topic, and"
-                + " only in releases that have this setting.");
+                + " throughput several times. Only Picsou's sinks and converter can read the topic.");
     Setting.inPlace(def, WORKER_INSPECTION, ConfigDef.Type.BOOLEAN, true)
         .importance(Importance.LOW)
         .documentedAs(
