@@ -14,6 +14,7 @@ final class Golden {
   static final String SINCE_1_2_0 = "io.picsou.it.golden.Golden#releasesSince120";
 
   static final String SINCE_1_3_0 = "io.picsou.it.golden.Golden#releasesSince130";
+  static final String SINCE_1_4_0 = "io.picsou.it.golden.Golden#releasesSince140";
 
   static final Path ROOT = Path.of("src", "test", "resources", "golden");
 
@@ -33,6 +34,10 @@ final class Golden {
 
   static List<Path> releasesSince130() throws IOException {
     return releasesSince120().stream().filter(release -> !release.endsWith("1.2.0")).toList();
+  }
+
+  static List<Path> releasesSince140() throws IOException {
+    return releasesSince130().stream().filter(release -> !release.endsWith("1.3.0")).toList();
   }
 
   /** Returns the files of a directory, without locks and settings. */

@@ -15,6 +15,7 @@ import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
 import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.lease.TtlTable;
+import io.picsou.rsm.etcd.internal.records.DrainReport;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
@@ -26,6 +27,9 @@ import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.snapshot.LogOwner;
 import io.picsou.rsm.etcd.internal.snapshot.RestoreGuard;
+import io.picsou.rsm.etcd.internal.timeline.Anchor;
+import io.picsou.rsm.etcd.internal.timeline.AppliedHistory;
+import io.picsou.rsm.etcd.internal.timeline.Lineage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -226,6 +230,51 @@ class GoldenKeysTest {
   @MethodSource(Golden.SINCE_1_3_0)
   void theVoteOfAReplicaIsFound(Path release) throws IOException {
     assertThat(values(release, "restored", LOG.restoreVote(2))).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_4_0)
+  void theHistoryOfALogIsRead(Path release) throws IOException {
+    ByteString timeline = last(values(release, "proof-a", LOG.timeline()));
+    ByteString past = last(values(release, "proof-a", LOG.pastTimelines()));
+    ByteString applied = last(values(release, "proof-b", LOG.digest()));
+    Anchor anchor = Anchor.of(KeyValue.newBuilder().setValue(timeline).build());
+
+    assertThat(Lineage.parse(past).value()).isEqualTo(past);
+    assertThat(AppliedHistory.parse(applied).value()).isEqualTo(applied);
+    assertThat(anchor.timeline().id()).isEqualTo(AppliedHistory.parse(applied).timeline().id());
+    assertThat(anchor.timeline().number())
+        .isEqualTo(last(Lineage.parse(past).timelines()).number() + 1);
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_4_0)
+  void snapshotRequestsAndTheirIntervalAreRead(Path release) throws IOException {
+    List<ByteString> requests = values(release, "requests", LOG.snapshotMarker());
+
+    assertThat(SnapshotMarker.shiftIn(requests.get(0))).isEqualTo(Samples.REVISION);
+    assertThat(SnapshotMarker.requestedChunkBytes(requests.get(1))).isEqualTo(Samples.CHUNK_BYTES);
+    assertThat(SourceFact.decode(last(values(release, "proof-a", LOG.snapshotInterval()))))
+        .isPositive();
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_4_0)
+  void drainReportsAreRead(Path release) throws IOException {
+    assertThat(values(release, "requests", LOG.drainReport(2)))
+        .map(each -> DrainReport.parse(each).orElseThrow())
+        .isEqualTo(Samples.DRAIN_REPORTS);
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_4_0)
+  void theRecordOfAnUnfinishedReversalIsRead(Path release) throws IOException {
+    RoleRecord promoted = last(roles(values(release, "rejoin-b", MIRROR_ROLE)));
+
+    assertThat(roles(values(release, "rejoin-a", MIRROR_ROLE)))
+        .filteredOn(each -> each.upstream().link().equals("-"))
+        .map(each -> each.upstream().baseRevision())
+        .containsOnly(promoted.branch().promotedAt());
   }
 
   /** Parses role records, and asserts that storing them again would keep all of their fields. */

@@ -127,6 +127,20 @@ class GoldenRecordsIT {
     assertThat(directory.resolve("copy.txt")).hasSameBinaryContentAs(source);
   }
 
+  /** With another digest, an upgraded sink would take its own primary for another history. */
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_4_0)
+  void theEtcdSinkComputesTheRecordedDigest(Path release) throws IOException {
+    try (EtcdCluster cluster = EtcdCluster.start(directory, 1);
+        EtcdClient etcd = cluster.client(0)) {
+      Tasks.applyWholeLink(cluster.endpoint(0), records(release, "proof"), etcd);
+
+      String key = "picsou/applied/digest/a";
+      assertThat(Files.readAllLines(release.resolve("proof-b.keys")))
+          .contains(key + "\t" + etcd.get(key).getValue().toStringUtf8());
+    }
+  }
+
   private static List<StoredRecord> records(Path release, String source) throws IOException {
     return StoredRecord.read(release.resolve(source + ".jsonl"));
   }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.protobuf.ByteString;
 import io.picsou.cli.Picsou;
 import io.picsou.connect.source.AlgorandSourceTask;
 import io.picsou.connect.source.EtcdCdcSourceTask;
@@ -17,6 +18,7 @@ import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.internal.history.RaftPosition;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.transport.Wire;
 import io.picsou.transport.internal.codec.AckEncoder;
 import io.picsou.transport.internal.codec.BatchCodec;
@@ -75,6 +77,60 @@ public final class Recorder {
     recorder.keysAfterRestores();
     recorder.withKeysOf("quiet", recorder::quiet);
     recorder.captureDigests();
+    recorder.withKeysOf("proof", recorder::proof);
+    recorder.withKeysOf("rejoin", Recorder::rejoin);
+    recorder.requestsAndReports();
+  }
+
+  /** A link that proves its history, and whose source restarts, which begins another timeline. */
+  private void proof(Cluster a, Cluster b) throws IOException {
+    Map<String, String> settings = Tasks.with(Samples.LINK_LOG, "etcd.endpoints", a.endpoint);
+    settings.put("etcd.history.proof", "true");
+    settings.put("etcd.heartbeat.interval.ms", "1000");
+    settings.put("etcd.snapshot.interval.ms", "3600000");
+    String marker = "picsou/applied/snapshot/a";
+    Predicate<StoredRecord> anchor = withHeader("picsou.lineage");
+    Samples.writeFirstRevisions(a.etcd);
+    List<StoredRecord> log = new ArrayList<>();
+    try (Tasks.Source source = new Tasks.Source(new EtcdSourceTask(), settings, null)) {
+      source.pollUntil(anchor);
+      a.etcd.put(marker, "begin");
+      source.pollUntil(any -> a.etcd.get(marker).getValue().toStringUtf8().endsWith(" end"));
+      log.addAll(source.pollUntil(anchor.and(after(a.etcd.put("/shop/d", "4")))));
+    }
+    try (Tasks.Source source = new Tasks.Source(new EtcdSourceTask(), settings, lastOffset(log))) {
+      Samples.writeLastRevisions(a.etcd);
+      log.addAll(source.pollUntil(anchor.and(after(a.etcd.delete("/shop/a")))));
+    }
+    StoredRecord.write(output.resolve("proof.jsonl"), log);
+    Tasks.applyWholeLink(b.endpoint, log, b.etcd);
+  }
+
+  /** Matches the records after a revision, in a log whose base revision is 1. */
+  private static Predicate<StoredRecord> after(long revision) {
+    return each -> (Long) each.offset().get("seq") >= revision;
+  }
+
+  /** A planned switch, after which the old primary stays a complete copy. */
+  private static void rejoin(Cluster a, Cluster b) {
+    Samples.writeFirstRevisions(a.etcd);
+    a.etcd.put("/shop/leased", "held", a.etcd.grant(Samples.TTL_SECONDS));
+    picsou("mirror", a.endpoint, b.endpoint, "--prefix=/shop/", "--until-synced");
+    picsou("promote", b.endpoint, "--source", a.endpoint, "--prefix=/shop/");
+    picsou("mirror", b.endpoint, a.endpoint, "--prefix=/shop/", "--until-synced");
+  }
+
+  private void requestsAndReports() throws IOException {
+    SinkKeys keys = new SinkKeys("picsou/applied/", "a");
+    List<String> lines = new ArrayList<>();
+    lines.add(line(keys.snapshotMarker(), SnapshotMarker.request(Samples.REVISION)));
+    lines.add(line(keys.snapshotMarker(), SnapshotMarker.requestWithChunksOf(Samples.CHUNK_BYTES)));
+    Samples.DRAIN_REPORTS.forEach(each -> lines.add(line(keys.drainReport(2), each.value())));
+    Files.write(output.resolve("requests.keys"), lines);
+  }
+
+  private static String line(ByteString key, ByteString value) {
+    return key.toStringUtf8() + "\t" + value.toStringUtf8();
   }
 
   private void captureDigests() throws IOException {

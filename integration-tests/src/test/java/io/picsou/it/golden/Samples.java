@@ -22,6 +22,7 @@ import io.picsou.rsm.algorand.MadeChain;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.internal.history.OffsetDigest;
 import io.picsou.rsm.etcd.internal.history.RaftPosition;
+import io.picsou.rsm.etcd.internal.records.DrainReport;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.file.FileApplier;
@@ -70,6 +71,15 @@ final class Samples {
   /** The digest in the offset of a source that may not write to its restored cluster. */
   static final OffsetDigest RESTORED_DIGEST =
       new OffsetDigest(REVISION + ":91c5e0b2d1f3a764", new RaftPosition(0, 0, -1_790));
+
+  static final int CHUNK_BYTES = 921_600;
+
+  static final List<DrainReport> DRAIN_REPORTS =
+      List.of(
+          DrainReport.READING,
+          new DrainReport(DrainReport.State.END, 812),
+          new DrainReport(DrainReport.State.EMPTY, 0),
+          new DrainReport(DrainReport.State.UNMEASURED, 0));
 
   private Samples() {}
 

@@ -93,6 +93,15 @@ final class Tasks {
                 && target.count("picsou/applied/!leases/a/source/time") > 0);
   }
 
+  /** Applies the records of the link, until the checkpoint is at the last one. */
+  static void applyWholeLink(String endpoint, List<StoredRecord> records, EtcdClient target) {
+    String last = records.get(records.size() - 1).offset().get("seq").toString();
+    apply(
+        with(Samples.LINK_LOG, "etcd.endpoints", endpoint),
+        records,
+        () -> target.get("picsou/applied/a").getValue().toStringUtf8().equals(last));
+  }
+
   /** Copies source.txt in a directory to copy.txt with {@code picsou run}. */
   static void copyText(Path directory) throws IOException {
     String source =

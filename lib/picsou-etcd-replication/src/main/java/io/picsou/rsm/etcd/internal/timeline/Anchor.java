@@ -13,12 +13,12 @@ import java.util.regex.Pattern;
  * @param shift the sequence number minus the revision
  * @param keys a digest of the log's key filter
  */
-record Anchor(long shift, String keys, Timeline timeline) {
+public record Anchor(long shift, String keys, Timeline timeline) {
   private static final Pattern FORMAT =
       Pattern.compile("v1 shift=(-?[0-9]{1,18}) keys=([0-9a-f]{8}) timeline=(\\S+)");
 
   /** Returns null if the key is absent, or has another form. */
-  static Anchor of(KeyValue stored) {
+  public static Anchor of(KeyValue stored) {
     Matcher form = FORMAT.matcher(stored.getValue().toStringUtf8());
     Timeline timeline = form.matches() ? Timeline.parse(form.group(3)) : null;
     return timeline == null

@@ -47,7 +47,7 @@ public record AppliedHistory(
   }
 
   /** Returns null for any value other than the stored form. */
-  static AppliedHistory parse(ByteString value) {
+  public static AppliedHistory parse(ByteString value) {
     Matcher form = FORMAT.matcher(value.toStringUtf8());
     Timeline timeline = form.matches() ? Timeline.parse(form.group(4)) : null;
     if (timeline == null) {
@@ -59,7 +59,7 @@ public record AppliedHistory(
         Long.parseLong(form.group(1)), digest, begun, timeline, form.group(5) != null);
   }
 
-  ByteString value() {
+  public ByteString value() {
     HexFormat hex = HexFormat.of();
     String partial = begun == digest ? "" : " begun=" + hex.toHexDigits(begun);
     return ByteString.copyFromUtf8(

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * @param revision a revision at which the cluster had this past
  * @param timelines its latest timelines, oldest first. There is at least one
  */
-record Lineage(long revision, List<Timeline> timelines, List<Witness> witnesses) {
+public record Lineage(long revision, List<Timeline> timelines, List<Witness> witnesses) {
   static final String HEADER = "picsou.lineage";
 
   private static final Pattern START = Pattern.compile("v1 revision=([0-9]{1,18}) ");
@@ -29,7 +29,7 @@ record Lineage(long revision, List<Timeline> timelines, List<Witness> witnesses)
   }
 
   /** Returns null for any value other than the stored form. */
-  static Lineage parse(ByteString value) {
+  public static Lineage parse(ByteString value) {
     String text = value.toStringUtf8();
     Matcher start = START.matcher(text);
     if (!start.lookingAt()) {
@@ -48,7 +48,7 @@ record Lineage(long revision, List<Timeline> timelines, List<Witness> witnesses)
     return valid ? new Lineage(Long.parseLong(start.group(1)), timelines, witnesses) : null;
   }
 
-  ByteString value() {
+  public ByteString value() {
     StringBuilder text = new StringBuilder("v1 revision=").append(revision);
     timelines.forEach(each -> text.append(' ').append(TIMELINE).append(each));
     witnesses.forEach(each -> text.append(' ').append(WITNESS).append(each));
