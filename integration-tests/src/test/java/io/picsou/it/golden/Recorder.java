@@ -86,6 +86,8 @@ public final class Recorder {
   private void proof(Cluster a, Cluster b) throws IOException {
     Map<String, String> settings = Tasks.with(Samples.LINK_LOG, "etcd.endpoints", a.endpoint);
     settings.put("etcd.history.proof", "true");
+    settings.put("etcd.forward.applied", "true");
+    settings.put("etcd.on.restore", "fail");
     settings.put("etcd.heartbeat.interval.ms", "1000");
     settings.put("etcd.snapshot.interval.ms", "3600000");
     String marker = "picsou/applied/snapshot/a";
