@@ -32,6 +32,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Follows docs/upgrading.md from the {@link PreviousRelease} while a client writes, and then fails
@@ -77,9 +79,7 @@ class UpgradeIT {
         EtcdCluster b = EtcdCluster.start(directory.resolve("b"), MEMBERS);
         KafkaProcess kafka = KafkaProcess.start(directory.resolve("kafka"));
         client) {
-      previous.installPlugins(directory.resolve(PREVIOUS));
-      TestFiles.unpack(TestFiles.sourceArchive(), directory.resolve(CURRENT));
-      TestFiles.unpack(TestFiles.sinkArchive(), directory.resolve(CURRENT));
+      installBothReleases();
       for (int i = 0; i < WORKERS; i++) {
         workers.add(startWorker(PREVIOUS, i, kafka));
       }
@@ -113,6 +113,47 @@ class UpgradeIT {
       client.awaitReplicationTo(b);
       client.awaitAllIn(b);
       assertNothingWasOverwritten();
+      workers.forEach(ConnectProcess::kill);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aPairFailsOverWithTheSettingsOfThePreviousRelease(boolean isLost) throws Exception {
+    directory = Files.createDirectories(WORK.resolve(isLost ? "lost" : "switched"));
+    try (EtcdCluster a = EtcdCluster.start(directory.resolve("a"), 1);
+        EtcdCluster b = EtcdCluster.start(directory.resolve("b"), 1);
+        KafkaProcess kafka = KafkaProcess.start(directory.resolve("kafka"));
+        client) {
+      installBothReleases();
+      workers.add(startWorker(PREVIOUS, 0, kafka));
+      List<String> sides = Stream.concat(side("a", a), side("b", b)).toList();
+      client.putLeasedKey(a);
+      succeeds(previous("connect", "start", pairFile(sides), "a", "b"));
+      client.writeTo(a);
+
+      upgradeWorker(0, kafka);
+      String pair = pairFile(sides);
+      client.awaitReplicationTo(b);
+      awaitNewHeartbeat(b);
+      run("connect", "status", pair);
+      run("connect", "verify", pair);
+
+      if (isLost) {
+        client.awaitAllIn(b);
+        a.kill(0);
+        assertThat(run("connect", "failover", pair, "b", "--lost", rescueOption()))
+            .contains("b has applied everything");
+      } else {
+        assertThat(run("connect", "failover", pair, "b", rescueOption()))
+            .contains("stays a complete copy")
+            .doesNotContain("changed the settings of");
+        assertThat(stored(b, "picsou/applied/timeline/b").getVersion())
+            .as("the new link proves its history")
+            .isPositive();
+        run("connect", "stop", pair);
+      }
+      client.assertPromotedWithAll(b);
       workers.forEach(ConnectProcess::kill);
     }
   }
@@ -204,6 +245,12 @@ class UpgradeIT {
     int exitCode = Picsou.commandLine().setOut(writer).setErr(writer).execute(command);
     assertThat(exitCode).as("%s%n%s", List.of(command), output).isZero();
     return output.toString();
+  }
+
+  private void installBothReleases() throws Exception {
+    previous.installPlugins(directory.resolve(PREVIOUS));
+    TestFiles.unpack(TestFiles.sourceArchive(), directory.resolve(CURRENT));
+    TestFiles.unpack(TestFiles.sinkArchive(), directory.resolve(CURRENT));
   }
 
   private String rescueOption() {
