@@ -179,6 +179,7 @@ final class ConnectorReplication implements Replication {
     boolean hasDiverged = target.checkpoint() != null && target.checkpoint().hasDiverged();
     return hasDiverged
             || !has(receiving, ConnectorRole.PICSOU_SOURCE)
+            || hasNeverRun(receiving, target)
             || Planner.drains(source, target, drainable)
         ? drainable
         : observed.withBacklog(backlog(sending, lastReceived(target), target));
@@ -225,6 +226,14 @@ final class ConnectorReplication implements Replication {
       onRestore = link.settings(ConnectorRole.ETCD_SOURCE).get(EtcdConfig.ON_RESTORE);
     }
     return new Connectors.Backlog(received, revision, onRestore.equals("fail"), wentBack);
+  }
+
+  /**
+   * A link starts only after the rejoin. Until then, its offsets may be those of an earlier link.
+   */
+  private static boolean hasNeverRun(PairConnectors receiving, ClusterState target) {
+    return target.hasUnfinishedRejoin()
+        && receiving.found().get(ConnectorRole.PICSOU_SOURCE).tasks().isEmpty();
   }
 
   /** Returns the last entry in the target's topic, or 0 if it is unknown and not essential. */
@@ -472,10 +481,10 @@ final class ConnectorReplication implements Replication {
   }
 
   @Override
-  public Optional<ReverseLog> reserveReverseLog() throws InterruptedException {
+  public Optional<ReverseLog> reverseLog() throws InterruptedException {
     Optional<ReverseLog> log = reverse == null ? Optional.empty() : logOf(reverse);
     if (log.isPresent()) {
-      session.logNames().reserve();
+      session.logNames().confirm();
     }
     return log;
   }
@@ -502,7 +511,8 @@ final class ConnectorReplication implements Replication {
             session.site(direction, direction.to()),
             direction.name(role),
             onRestore.equals("fail"),
-            !leases.equals("false")));
+            !leases.equals("false"),
+            session.logNames().wasFree()));
   }
 
   private LogSource source() throws InterruptedException {

@@ -90,12 +90,27 @@ final class LogNames {
    * change for that copy. It does nothing if no log is being started.
    */
   void reserve() throws InterruptedException {
+    requireName(/* reserves= */ true);
+  }
+
+  /** Like {@link #reserve}, for a caller that takes a free name in a transaction of its own. */
+  void confirm() throws InterruptedException {
+    requireName(/* reserves= */ false);
+  }
+
+  /** Returns whether {@link #forStart} has chosen a name that no log had. */
+  boolean wasFree() {
+    return wasFree;
+  }
+
+  private void requireName(boolean reserves) throws InterruptedException {
     ConnectMirror mirror = starting;
     if (mirror == null) {
       return;
     }
     String from = mirror.from().name();
-    if (wasFree && !store(mirror, mirror.from()).reserve(mirror.log())) {
+    LogNameStore names = store(mirror, mirror.from());
+    if (wasFree && !(reserves ? names.reserve(mirror.log()) : names.isFree(mirror.log()))) {
       throw RsmException.fatal(
           "Another log of %s has just taken the name %s. Repeat this command."
               .formatted(from, mirror.log()));

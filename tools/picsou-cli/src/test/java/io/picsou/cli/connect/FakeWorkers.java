@@ -118,11 +118,11 @@ final class FakeWorkers implements AutoCloseable {
       }
       case "PUT stop" -> running.remove(name);
       case "DELETE" -> {
-        haveRun.remove(name);
         running.remove(name);
         connectors.remove(name);
       }
-      case "DELETE offsets", "POST restart" -> {}
+      case "DELETE offsets" -> haveRun.remove(name);
+      case "POST restart" -> {}
       default -> throw new IllegalArgumentException(action);
     }
   }

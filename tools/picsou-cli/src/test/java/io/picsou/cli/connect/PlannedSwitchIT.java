@@ -105,11 +105,51 @@ class PlannedSwitchIT {
         STAYS,
         "removed",
         "registered b-to-a-etcd-sink",
+        "registered b-to-a-etcd-source",
+        "registered b-to-a-picsou-source",
         "started b-to-a-picsou-source",
         "started b-to-a-picsou-sink",
         "a has all"
       })
   void theNewPrimaryIsLostDuringTheReversal(String lastLine) throws Exception {
+    loseNewPrimaryAt(lastLine);
+  }
+
+  /** The workers still have the offsets of the earlier link in that direction. */
+  @ParameterizedTest
+  @ValueSource(strings = {"registered b-to-a-etcd-source", "registered b-to-a-picsou-source"})
+  void theNewPrimaryIsLostDuringALaterReversal(String lastLine) throws Exception {
+    operator.connect(0, "failover", "b");
+    operator.connect(0, "failover", "a");
+
+    loseNewPrimaryAt(lastLine);
+  }
+
+  @Test
+  void theReverseLogTakesItsNameInTheTransactionThatEndsThePromotion() {
+    operator.switchUntil("b", "Clients may write");
+
+    assertThat(atB.get("picsou/applied/snapshot/b").getCreateRevision())
+        .isEqualTo(atB.get("picsou/applied/role/a").getModRevision());
+  }
+
+  @Test
+  void aLogThatTakesTheNameDuringThePromotionKeepsIt() {
+    operator.listen(
+        line -> {
+          if (line.contains("keys restored")) {
+            atB.put("picsou/applied/sources/b", "v1");
+          }
+        });
+
+    assertThat(operator.connect(0, "failover", "b"))
+        .contains("has just taken the name b", "a has all");
+    assertThat(atB.content("picsou/applied/sources/"))
+        .containsEntry("picsou/applied/sources/b", "v1")
+        .containsKey("picsou/applied/sources/b-to-a");
+  }
+
+  private void loseNewPrimaryAt(String lastLine) throws Exception {
     operator.listen(
         line -> {
           if (line.contains("Clients may write to b")) {
@@ -121,11 +161,13 @@ class PlannedSwitchIT {
     mirror.workers("b").kill();
     b.kill(0);
     operator.stopMovingClients();
+    long applied = appliedAtA();
     operator.connect(0, "failover", "a", "--lost");
 
     b.restartAll(0);
     long replicated =
         Math.max(role(a, "b").branch().revision(), role(b, "a").branch().promotedAt());
+    assertThat(role(a, "b").branch().position()).isGreaterThanOrEqualTo(applied);
     assertThat(atA.content("client/")).isNotEmpty().isEqualTo(contentOfB(replicated));
     try (EtcdClient restarted = b.client(0)) {
       boolean hasSession = restarted.get("session").getModRevision() <= replicated;
@@ -196,6 +238,12 @@ class PlannedSwitchIT {
     assertThat(operator.connect(1, "failover", "b"))
         .contains("the keys have changed since the fence");
     assertThat(atB.get("large/7").getModRevision()).isGreaterThan(lastSeen);
+  }
+
+  /** Returns the checkpoint of the reverse link, or 0 if it has none yet. */
+  private long appliedAtA() {
+    String checkpoint = atA.get("picsou/applied/b").getValue().toStringUtf8();
+    return checkpoint.isEmpty() ? 0 : Long.parseLong(checkpoint);
   }
 
   private void deleteAt(String text, EtcdClient cluster) {

@@ -55,7 +55,7 @@ record Explanations(Site source, Site target, Operator operator) {
                   observed.target().epoch(),
                   sourceName(),
                   operator.replicateCommand(target, source),
-                  observed.source().consentFor(plan.obstacle()),
+                  observed.source().consentFor(observed.target(), plan.obstacle()),
                   operator.replicateCommand(source, target));
       case RANGE_IS_PRIMARY ->
           ("%s was promoted to primary in epoch %d for %s, so %s may not overwrite them. Leave these"
@@ -66,7 +66,7 @@ record Explanations(Site source, Site target, Operator operator) {
                   plan.obstacle().epoch(),
                   plan.obstacle().scope(),
                   sourceName(),
-                  observed.source().consentFor(plan.obstacle()));
+                  observed.source().consentFor(observed.target(), plan.obstacle()));
       case TARGET_HIDDEN ->
           ("%s may have been promoted, but this etcd user may not read its role records. Grant it"
                   + " read permission for the prefixes %s and %s, and write permission for %s.")
@@ -182,7 +182,8 @@ record Explanations(Site source, Site target, Operator operator) {
     if (observed.target().role() == Role.DEMOTED) {
       return Optional.of(
           ("warning: %s has none of the writes to its successor, and keeps its lower revision."
-                  + " Restart all clients that watch or cache revisions.")
+                  + " Restart all clients that watch or cache revisions. Keys whose leases have expired"
+                  + " since the switch are not restored.")
               .formatted(targetName()));
     }
     return Optional.empty();
@@ -221,9 +222,9 @@ record Explanations(Site source, Site target, Operator operator) {
             targetName(),
             epochs,
             operator.replicateCommand(source, target),
-            from.consentFor(to.record()),
+            from.consentFor(to, to.record()),
             operator.replicateCommand(target, source),
-            to.consentFor(from.record()));
+            to.consentFor(from, from.record()));
   }
 
   private String otherUpstream(Checkpoint checkpoint) {

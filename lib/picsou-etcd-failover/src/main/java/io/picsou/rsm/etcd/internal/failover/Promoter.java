@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.failover;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.RsmException;
@@ -128,7 +129,7 @@ final class Promoter {
       return Outcome.STALE;
     }
     try {
-      Optional<ReverseLog> log = context.replication().reserveReverseLog();
+      Optional<ReverseLog> log = context.replication().reverseLog();
       if (log.isPresent()) {
         return recordPrimaryWithLog(standby, log.get());
       }
@@ -138,28 +139,28 @@ final class Promoter {
       }
       operator.say("warning: The old primary will need a new copy: " + e.getMessage());
     }
-    return recordPrimary(RoleStore.header(target).getRevision(), Promotion.cleanup(standby));
+    return recordPrimary(
+        RoleStore.header(target).getRevision(), ownership.conditions(), Promotion.cleanup(standby));
   }
 
   private Outcome recordPrimaryWithLog(Standby standby, ReverseLog log)
       throws InterruptedException {
-    // If the ownership is lost, the second transaction fails as well.
+    List<Compare> conditions = new ArrayList<>(ownership.conditions());
+    conditions.addAll(log.conditions());
+    // If a condition fails, the second transaction fails as well.
     TxnRequest clear =
-        TxnRequest.newBuilder()
-            .addAllCompare(ownership.conditions())
-            .addSuccess(log.clearOperation())
-            .build();
+        TxnRequest.newBuilder().addAllCompare(conditions).addSuccess(log.clearOperation()).build();
     long promotedAt = target.etcd().call("beginning a log", clear).getHeader().getRevision();
     List<RequestOp> operations = new ArrayList<>(Promotion.cleanup(standby));
     operations.addAll(log.beginOperations(promotedAt));
-    return recordPrimary(promotedAt, operations);
+    return recordPrimary(promotedAt, conditions, operations);
   }
 
-  private Outcome recordPrimary(long promotedAt, List<RequestOp> operations)
+  private Outcome recordPrimary(
+      long promotedAt, List<Compare> conditions, List<RequestOp> operations)
       throws InterruptedException {
     RoleRecord primary =
         promoting.withRole(Role.PRIMARY).withBranch(promoting.branch().withPromotedAt(promotedAt));
-    return Outcome.doneIf(
-        targetStore.write(target.etcd(), primary, ownership.conditions(), operations));
+    return Outcome.doneIf(targetStore.write(target.etcd(), primary, conditions, operations));
   }
 }

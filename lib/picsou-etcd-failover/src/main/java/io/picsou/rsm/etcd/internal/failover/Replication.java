@@ -24,7 +24,7 @@ import java.util.Optional;
  *       {@link #resetCheckpointOperations}, {@link #resumeConnectors}, {@link #checkRunning}
  *       repeatedly, and {@link #requireRunning}.
  *   <li>For a planned switch: {@link #validate}, {@link #resumeConnectors}, {@link #checkRunning}
- *       repeatedly, and {@link #reserveReverseLog}.
+ *       repeatedly, and {@link #reverseLog}.
  *   <li>For the way back after it: {@link #continuation}, and then as for a new copy, with {@link
  *       #createConnectorsAfter} and without a reset of the checkpoint.
  *   <li>For a promotion without the source: {@link #beginDrain}, {@link #finishDrain}, and {@link
@@ -131,8 +131,8 @@ public interface Replication {
     throw new UnsupportedOperationException("this command does not manage connectors");
   }
 
-  /** Reserves the name of the log that the end of a promotion is to begin, if there is one. */
-  default Optional<ReverseLog> reserveReverseLog() throws InterruptedException {
+  /** Returns the log that the end of a promotion is to begin. Fails if another log has its name. */
+  default Optional<ReverseLog> reverseLog() throws InterruptedException {
     return Optional.empty();
   }
 

@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.failover;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.etcd.EtcdCaller;
@@ -8,6 +9,7 @@ import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.snapshot.LogNameStore;
 import io.picsou.rsm.etcd.internal.snapshot.LogOwner;
 import java.util.List;
 import java.util.Map;
@@ -20,9 +22,17 @@ import java.util.Optional;
  *
  * @param standby the old primary, with the name and the keys of this log
  * @param connector the name of the source connector
+ * @param hasNewName whether the name was chosen because no log had it
  */
 public record ReverseLog(
-    Site standby, String connector, boolean failsOnRestore, boolean hasLeases) {
+    Site standby, String connector, boolean failsOnRestore, boolean hasLeases, boolean hasNewName) {
+  /**
+   * Returns the conditions under which the log may take its name. A separate reservation would
+   * outlast an interrupted promotion, whose repetition would then choose another name.
+   */
+  List<Compare> conditions() {
+    return hasNewName ? LogNameStore.whileFree(standby.sinkKeys()) : List.of();
+  }
 
   /** Returns the operation that ends an earlier log of this name. A source must not read it. */
   RequestOp clearOperation() {

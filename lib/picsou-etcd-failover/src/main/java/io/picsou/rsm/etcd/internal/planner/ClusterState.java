@@ -154,9 +154,10 @@ public record ClusterState(
    * Returns the value of {@code --discard-epoch} with which this cluster may overwrite a promoted
    * range. That is its epoch, unless the same number has already discarded another promotion.
    */
-  public long consentFor(RoleRecord promoted) {
+  public long consentFor(ClusterState target, RoleRecord promoted) {
     Promotion promotion = promoted.promotion();
-    return ancestryWithAllDiscarded().hasSpentEpochOf(promotion)
+    // A read-only source records no consent, but another key range of the target may have it.
+    return ancestryWithAllDiscarded().discarding(target.discarded()).hasSpentEpochOf(promotion)
         ? promotion.id()
         : promotion.epoch();
   }
@@ -183,7 +184,16 @@ public record ClusterState(
    * but some of its keys may still have leases, which can expire.
    */
   public boolean isRejoining() {
-    return hasOwnCheckpoint() && upstream().link().equals(NO_LINK) && upstream().baseRevision() > 0;
+    return hasOwnCheckpoint() && marksRejoin(upstream());
+  }
+
+  /** Like {@link #isRejoining}, but it stays true after a promotion has fenced the cluster. */
+  public boolean hasUnfinishedRejoin() {
+    return record() != null && marksRejoin(record().upstream());
+  }
+
+  private static boolean marksRejoin(Upstream upstream) {
+    return upstream.link().equals(NO_LINK) && upstream.baseRevision() > 0;
   }
 
   /** Returns whether the checkpoint belongs to the mirror or sink that the command is about. */

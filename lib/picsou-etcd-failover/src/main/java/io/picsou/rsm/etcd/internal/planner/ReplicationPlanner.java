@@ -57,7 +57,8 @@ final class ReplicationPlanner {
 
   private boolean isDiscarded(RoleRecord promoted) {
     long consent = request.discardedEpoch();
-    return consent == source.consentFor(promoted) || consent == promoted.promotion().id();
+    return consent == source.consentFor(observed.target(), promoted)
+        || consent == promoted.promotion().id();
   }
 
   private boolean readsSameKeys() {

@@ -46,7 +46,7 @@ class RandomWalkModelTest {
   private static final int WALKS = Integer.getInteger("picsou.walks", 4_000);
 
   /** Later seeds that have found a bug. */
-  private static final int[] FAILED_SEEDS = {7_344, 9_646};
+  private static final int[] FAILED_SEEDS = {4_813, 7_344, 9_646};
 
   private static final int MAX_EVENTS = 60;
 
@@ -301,7 +301,8 @@ class RandomWalkModelTest {
     /** Returns the command with the option that its refusal names. */
     private static Arguments advice(WalkCommand refused) {
       Arguments old = refused.arguments;
-      long number = refused.observed.source().consentFor(refused.plan.obstacle());
+      long number =
+          refused.observed.source().consentFor(refused.observed.target(), refused.plan.obstacle());
       Consent consent = ((Request.Replicate) old.request()).consent();
       return new Arguments(
           old.source(),

@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.snapshot;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.etcd.EtcdCaller;
@@ -103,7 +104,8 @@ public record LogNameStore(EtcdCaller etcd, String prefix) {
     return log;
   }
 
-  private boolean isFree(String log) throws InterruptedException {
+  /** Returns whether no log of the source has a name. */
+  public boolean isFree(String log) throws InterruptedException {
     SinkKeys keys = new SinkKeys(prefix, log);
     return get(keys.sourceName()).getVersion() == 0 && get(keys.snapshotMarker()).getVersion() == 0;
   }
@@ -127,13 +129,18 @@ public record LogNameStore(EtcdCaller etcd, String prefix) {
         || withPrefix(roles).stream().allMatch(each -> isNameOf(after(roles, each), to, from));
   }
 
+  /** Returns the conditions of a transaction that takes a free name. */
+  public static List<Compare> whileFree(SinkKeys keys) {
+    return List.of(
+        Requests.writtenAt(keys.sourceName(), 0), Requests.writtenAt(keys.snapshotMarker(), 0));
+  }
+
   /** Takes a free name by requesting a snapshot. Returns false if another log has it. */
   public boolean reserve(String log) throws InterruptedException {
     SinkKeys keys = new SinkKeys(prefix, log);
     TxnRequest request =
         TxnRequest.newBuilder()
-            .addCompare(Requests.writtenAt(keys.sourceName(), 0))
-            .addCompare(Requests.writtenAt(keys.snapshotMarker(), 0))
+            .addAllCompare(whileFree(keys))
             .addSuccess(Requests.put(keys.snapshotMarker(), ByteString.copyFromUtf8("begin")))
             .build();
     return etcd.call("reserving the name of the log", request).getSucceeded();
