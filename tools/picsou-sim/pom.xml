@@ -35,6 +35,8 @@
         <!-- Whole links in virtual time, which take long enough for thorough compilation. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- The command depends on this module, so a second CPU would be idle until these tests end. -->
+          <forkCount>${test.forks}</forkCount>
           <argLine>${test.jvm} -XX:TieredStopAtLevel=4</argLine>
         </configuration>
       </plugin>
