@@ -20,6 +20,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Clients that write to one cluster at a time, and track the expected contents. Each client has its
@@ -35,7 +36,13 @@ public final class MovingClients implements AutoCloseable {
   private final Map<String, String> expected = new ConcurrentSkipListMap<>();
   private final List<Future<?>> working = new ArrayList<>();
   private volatile boolean stopped = true;
+  private volatile Duration pause = Duration.ZERO;
   private int moves;
+
+  /** Sets how long each client pauses after a write. By default, they write at full speed. */
+  void pauseFor(Duration time) {
+    pause = time;
+  }
 
   /** What a cluster has after all writes. */
   public Map<String, String> expected() {
@@ -64,6 +71,7 @@ public final class MovingClients implements AutoCloseable {
           etcd.put(key, value);
           expected.put(key, value);
         }
+        LockSupport.parkNanos(pause.toNanos());
       }
     }
   }

@@ -11,6 +11,7 @@ import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -22,11 +23,14 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Planned switches under writes, with real etcd clusters and a {@link FakeConnectMirror}. */
 @Tag("slow")
+@Execution(ExecutionMode.CONCURRENT)
 class PlannedSwitchIT {
   private static final long TTL = 900;
   private static final String STAYS = "stays a complete copy";
@@ -52,6 +56,8 @@ class PlannedSwitchIT {
     atB = closeLater(b.client(0));
     mirror = closeLater(new FakeConnectMirror());
     clients = closeLater(new MovingClients());
+    // At full speed, the clients would take all CPUs while the commands wait.
+    clients.pauseFor(Duration.ofMillis(50));
     Path pair =
         Files.write(
             directory.resolve("pair.properties"),
@@ -84,6 +90,7 @@ class PlannedSwitchIT {
 
   @Test
   void clientsSwitchThereAndBackWithoutANewCopy() {
+    clients.pauseFor(Duration.ZERO);
     // From the second switch on, the old primary has the digest of an earlier link.
     for (String to : List.of("b", "a", "b", "a")) {
       assertThat(operator.connect(0, "failover", to)).contains(STAYS).doesNotContain("Copying");
