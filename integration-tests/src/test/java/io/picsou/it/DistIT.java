@@ -11,7 +11,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -36,8 +35,8 @@ class DistIT {
     Path dist = ROOT.resolve("build/dist");
     assertThat(dist).isDirectoryContaining("glob:**-sink-*-plugin.zip");
     assertThat(dist).isDirectoryContaining("glob:**-source-*-plugin.zip");
-    run("tar", "-xzf", only(dist, "picsou-*.tar.gz").toString());
-    picsou = only(WORK, "picsou-*").resolve("picsou").toString();
+    run("tar", "-xzf", TestFiles.only(dist, "picsou-*.tar.gz").toString());
+    picsou = TestFiles.only(WORK, "picsou-*").resolve("picsou").toString();
   }
 
   @Test
@@ -104,7 +103,7 @@ class DistIT {
     Path dist = ROOT.resolve("build/dist");
 
     assertThat(dist).isDirectoryContaining("glob:**/picsou-testcontainers-*.jar");
-    assertThat(only(dist, "picsou-testcontainers-*.pom"))
+    assertThat(TestFiles.only(dist, "picsou-testcontainers-*.pom"))
         .content()
         .doesNotContain("<parent>", "${")
         .containsOnlyOnce("<groupId>io.picsou</groupId>");
@@ -129,9 +128,9 @@ class DistIT {
   void theSbomListsTheLibrariesOfItsArchive(String name, String suffix, String list)
       throws Exception {
     Path dist = ROOT.resolve("build/dist");
-    Path archive = only(dist, name + "-[0-9]*" + suffix);
+    Path archive = TestFiles.only(dist, name + "-[0-9]*" + suffix);
     List<String> expected =
-        components(only(dist, name + "-[0-9]*.cdx.json")).map(DistIT::jarName).toList();
+        components(TestFiles.only(dist, name + "-[0-9]*.cdx.json")).map(DistIT::jarName).toList();
 
     String files = run("sh", "-c", list + " \"$0\"", archive.toString());
 
@@ -156,8 +155,8 @@ class DistIT {
   void theCommandShipsTheNewestKafkaClient() throws IOException {
     Path newest = Path.of(System.getProperty("picsou.it.newest-kafka-libs"));
 
-    assertThat(only(Path.of(picsou).resolveSibling("lib"), "kafka-clients-*"))
-        .hasSameBinaryContentAs(only(newest, "kafka-clients-*"));
+    assertThat(TestFiles.only(Path.of(picsou).resolveSibling("lib"), "kafka-clients-*"))
+        .hasSameBinaryContentAs(TestFiles.only(newest, "kafka-clients-*"));
   }
 
   /** Returns the module that an SBOM describes, and its libraries. */
@@ -185,15 +184,6 @@ class DistIT {
     List<String> lines = List.of("name=" + name, "connector.class=" + connector);
     Files.write(
         WORK.resolve(name), Stream.concat(lines.stream(), Arrays.stream(settings)).toList());
-  }
-
-  private static Path only(Path directory, String pattern) throws IOException {
-    try (var files = Files.newDirectoryStream(directory, pattern)) {
-      List<Path> found = new ArrayList<>();
-      files.forEach(found::add);
-      assertThat(found).as(pattern).hasSize(1);
-      return found.get(0);
-    }
   }
 
   private static String run(String... command) throws IOException, InterruptedException {

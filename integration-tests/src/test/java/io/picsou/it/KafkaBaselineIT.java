@@ -11,9 +11,6 @@ import io.picsou.rsm.file.LogReport;
 import io.picsou.rsm.generator.GeneratorReader;
 import io.picsou.testcontainers.ConnectContainer;
 import io.picsou.testcontainers.PicsouContainer;
-import java.io.IOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -52,7 +49,7 @@ class KafkaBaselineIT {
     for (int i = 0; i < BROKERS; i++) {
       brokers.add(broker(i));
     }
-    Path archive = commandArchive(fixture.buildRelease());
+    Path archive = TestFiles.only(fixture.buildRelease(), "picsou-*.tar.gz");
     for (int i = 0; i < REPLICAS; i++) {
       producers.add(shim(archive, "produce", i, SOURCE, "source=file", "replica=" + i));
       consumers.add(shim(archive, "consume", i, target(i), "target=file"));
@@ -131,12 +128,6 @@ class KafkaBaselineIT {
             .withArguments(arguments.toArray(String[]::new));
     fixture.customize(shim);
     return shim;
-  }
-
-  private static Path commandArchive(Path release) throws IOException {
-    try (DirectoryStream<Path> archives = Files.newDirectoryStream(release, "*.tar.gz")) {
-      return archives.iterator().next();
-    }
   }
 
   private static String target(int replica) {

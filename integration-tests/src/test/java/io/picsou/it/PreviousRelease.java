@@ -6,7 +6,6 @@ import io.picsou.cli.PicsouProcess;
 import io.picsou.local.BoundProcess;
 import java.io.File;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -102,26 +101,17 @@ record PreviousRelease(Path directory) {
   private static Path collect(Path checkout, Path release) throws IOException {
     Path lib = Files.createDirectories(release.resolve("lib"));
     for (String plugin : PLUGINS) {
-      Path archive = only(checkout.resolve(plugin), "*-plugin.zip");
+      Path archive = TestFiles.only(checkout.resolve(plugin).resolve("target"), "*-plugin.zip");
       Files.copy(archive, release.resolve(plugin + ".zip"));
     }
     Path command = checkout.resolve(COMMAND);
-    Files.copy(only(command, "*[0-9].jar"), lib.resolve("picsou-cli.jar"));
+    Files.copy(
+        TestFiles.only(command.resolve("target"), "*[0-9].jar"), lib.resolve("picsou-cli.jar"));
     String classPath = Files.readString(command.resolve("target/class-path")).strip();
     for (String jar : classPath.split(File.pathSeparator, -1)) {
       Files.copy(Path.of(jar), lib.resolve(Path.of(jar).getFileName()));
     }
     return release;
-  }
-
-  private static Path only(Path module, String pattern) throws IOException {
-    List<Path> found = new ArrayList<>();
-    try (DirectoryStream<Path> files =
-        Files.newDirectoryStream(module.resolve("target"), pattern)) {
-      files.forEach(found::add);
-    }
-    assertThat(found).as("%s in the build of %s", pattern, module).hasSize(1);
-    return found.get(0);
   }
 
   private static void mustRun(Path directory, Path log, List<String> command)

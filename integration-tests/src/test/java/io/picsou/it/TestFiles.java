@@ -1,13 +1,18 @@
 package io.picsou.it;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.picsou.testkit.ConnectWorkers;
 import io.picsou.testkit.Unchecked;
 import java.io.IOException;
 import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.io.Writer;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Properties;
 
 /** Locates the build outputs that the tests run, and the directories to which tests may write. */
@@ -70,13 +75,32 @@ final class TestFiles {
    * Returns an empty directory under target/ for one test class. Deletes the files of earlier runs.
    */
   static Path workDirectory(Class<?> test) {
-    Path directory = Path.of("target", "it", test.getSimpleName()).toAbsolutePath();
+    return emptyDirectory(test.getSimpleName());
+  }
+
+  /** Returns an empty directory under target/ for the servers that the tests of this JVM share. */
+  static Path jvmDirectory() {
+    return emptyDirectory("jvm-" + ProcessHandle.current().pid());
+  }
+
+  private static Path emptyDirectory(String name) {
+    Path directory = Path.of("target", "it", name).toAbsolutePath();
     try {
       deleteTree(directory);
       return Files.createDirectories(directory);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Returns the file that matches a glob, and fails unless there is exactly one. */
+  static Path only(Path directory, String glob) throws IOException {
+    List<Path> found = new ArrayList<>();
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, glob)) {
+      files.forEach(found::add);
+    }
+    assertThat(found).as("%s in %s", glob, directory).hasSize(1);
+    return found.get(0);
   }
 
   /** Unpacks a plugin archive the way a Connect operator does, under {@code pluginPath}. */
