@@ -36,7 +36,7 @@ class CaptureToPostgresIT {
     try (PostgresProcess postgres = new PostgresProcess(data, WORK);
         EtcdCluster cluster = EtcdCluster.start(WORK.resolve("etcd"), 1);
         EtcdClient etcd = cluster.client(0);
-        KafkaProcess kafka = KafkaProcess.start(WORK);
+        KafkaProcess kafka = KafkaProcess.shared();
         ConnectProcess worker = ConnectProcess.start(WORK, "a", kafka.bootstrap(), plugins())) {
       etcd.put("/config/büro's \"logo\"", "grün");
       etcd.put("/config/empty", "");

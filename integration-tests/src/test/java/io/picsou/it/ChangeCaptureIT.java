@@ -66,7 +66,7 @@ class ChangeCaptureIT {
     // class of its clients, which the newest Kafka has moved.
     install(TestFiles.filePlugins().resolve("connect-file"), "connect-file-*.jar");
     install(TestFiles.kafkaLibs(), "kafka-clients-*.jar");
-    kafka = KafkaProcess.start(WORK);
+    kafka = KafkaProcess.shared();
     worker = worker("oldest", TestFiles.kafkaLibs());
   }
 
@@ -90,7 +90,7 @@ class ChangeCaptureIT {
       worker.kill();
     }
     if (kafka != null) {
-      kafka.kill();
+      kafka.close();
     }
   }
 

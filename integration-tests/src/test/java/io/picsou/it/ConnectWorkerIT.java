@@ -29,7 +29,7 @@ class ConnectWorkerIT {
   void connectorsContinueAfterTheirWorkerWasKilled() throws IOException {
     Files.createFile(output);
     append(1, 100);
-    try (KafkaProcess kafka = KafkaProcess.start(WORK);
+    try (KafkaProcess kafka = KafkaProcess.shared();
         ConnectProcess worker =
             ConnectProcess.start(WORK, "it", kafka.bootstrap(), TestFiles.filePlugins())) {
       assertThat(worker.rest().plugins())

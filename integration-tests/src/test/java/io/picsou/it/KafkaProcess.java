@@ -9,9 +9,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
@@ -35,6 +38,8 @@ final class KafkaProcess implements AutoCloseable {
           "group.initial.rebalance.delay.ms", "0",
           "message.max.bytes", "" + 16 * 1024 * 1024);
 
+  private static KafkaProcess shared;
+
   private final KafkaBrokers broker;
 
   private KafkaProcess(Path directory, KafkaJvm jvm) {
@@ -55,38 +60,32 @@ final class KafkaProcess implements AutoCloseable {
     return kafka;
   }
 
+  /**
+   * Returns the broker that the tests of this JVM use one after the other. {@link #close} deletes
+   * its topics, and with them their committed offsets. A test that kills or suspends its broker
+   * must {@linkplain #start start} its own.
+   */
+  static KafkaProcess shared() {
+    if (shared == null) {
+      shared = start(TestFiles.jvmDirectory().resolve("kafka"));
+    }
+    return shared;
+  }
+
   String bootstrap() {
     return broker.bootstrap();
   }
 
   void createTopic(String name, int partitions) {
-    try (Admin admin = admin(REQUEST_TIMEOUT)) {
-      admin
-          .createTopics(List.of(new NewTopic(name, partitions, (short) 1)))
-          .all()
-          .get(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      throw new IllegalStateException("topic " + name + " was not created", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
+    NewTopic topic = new NewTopic(name, partitions, (short) 1);
+    request("create topic " + name, admin -> admin.createTopics(List.of(topic)).all());
   }
 
   /** Deletes the oldest records of a topic's first partition, as retention does. */
   void deleteRecords(String topic, long beforeOffset) {
-    try (Admin admin = admin(REQUEST_TIMEOUT)) {
-      TopicPartition first = new TopicPartition(topic, 0);
-      admin
-          .deleteRecords(Map.of(first, RecordsToDelete.beforeOffset(beforeOffset)))
-          .all()
-          .get(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
-    } catch (ExecutionException | TimeoutException e) {
-      throw new IllegalStateException("records of " + topic + " were not deleted", e);
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      throw new IllegalStateException(e);
-    }
+    Map<TopicPartition, RecordsToDelete> records =
+        Map.of(new TopicPartition(topic, 0), RecordsToDelete.beforeOffset(beforeOffset));
+    request("delete records of " + topic, admin -> admin.deleteRecords(records).all());
   }
 
   /** Sends a signal to the broker, such as STOP or CONT. */
@@ -112,7 +111,23 @@ final class KafkaProcess implements AutoCloseable {
 
   @Override
   public void close() {
-    broker.close();
+    if (this == shared) {
+      Set<String> topics = request("list the topics", admin -> admin.listTopics().names());
+      request("delete " + topics, admin -> admin.deleteTopics(topics).all());
+    } else {
+      broker.close();
+    }
+  }
+
+  private <T> T request(String action, Function<Admin, Future<T>> call) {
+    try (Admin admin = admin(REQUEST_TIMEOUT)) {
+      return call.apply(admin).get(REQUEST_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      throw new IllegalStateException("failed to " + action, e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new IllegalStateException(e);
+    }
   }
 
   private boolean answers() throws InterruptedException {

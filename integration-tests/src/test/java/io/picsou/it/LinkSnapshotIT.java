@@ -50,7 +50,7 @@ class LinkSnapshotIT {
     Path plugins = WORK.resolve("plugins");
     TestFiles.unpack(TestFiles.sourceArchive(), plugins);
     TestFiles.unpack(TestFiles.sinkArchive(), plugins);
-    kafka = KafkaProcess.start(WORK.resolve("kafka"));
+    kafka = KafkaProcess.shared();
     process = ConnectProcess.start(WORK, "a", kafka.bootstrap(), plugins);
     worker = process.rest();
   }

@@ -65,7 +65,7 @@ class MembershipIT {
     try (EtcdCluster first =
             EtcdCluster.start(WORK.resolve("a"), SEQUENCE == Sequence.FULL ? 3 : 1);
         EtcdCluster second = EtcdCluster.start(WORK.resolve("b"), 1);
-        KafkaProcess kafka = KafkaProcess.start(WORK.resolve("kafka"));
+        KafkaProcess kafka = KafkaProcess.shared();
         ConnectProcess process =
             ConnectProcess.start(WORK, "both", kafka.bootstrap(), plugins, support);
         client) {

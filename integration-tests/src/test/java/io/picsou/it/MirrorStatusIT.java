@@ -38,7 +38,7 @@ class MirrorStatusIT {
     TestFiles.unpack(TestFiles.sinkArchive(), plugins);
     try (EtcdCluster a = EtcdCluster.start(WORK.resolve("a"), REPLICAS, STABLE_LEADER);
         EtcdCluster b = EtcdCluster.start(WORK.resolve("b"), REPLICAS);
-        KafkaProcess kafka = KafkaProcess.start(WORK.resolve("kafka"));
+        KafkaProcess kafka = KafkaProcess.shared();
         ConnectProcess workerA = worker("a", kafka, plugins, jmxA);
         ConnectProcess workerB = worker("b", kafka, plugins, jmxB)) {
       ExampleConnectors connectors = ExampleConnectors.wholeSides(addresses(a, b));

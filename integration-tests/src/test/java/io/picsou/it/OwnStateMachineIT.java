@@ -32,7 +32,7 @@ class OwnStateMachineIT {
     LedgerExample example = new LedgerExample(work, install(plugins, null));
     install(plugins, example.jar());
     example.transfer(1000);
-    try (KafkaProcess kafka = KafkaProcess.start(work);
+    try (KafkaProcess kafka = KafkaProcess.shared();
         ConnectProcess worker = ConnectProcess.start(work, "own", kafka.bootstrap(), plugins)) {
       kafka.createTopic("a", 1);
       kafka.createTopic("b", 1);

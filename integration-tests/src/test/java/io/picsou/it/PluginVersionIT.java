@@ -28,7 +28,7 @@ class PluginVersionIT {
     Path source = Files.writeString(WORK.resolve("source.txt"), "line\n");
     Path copy = WORK.resolve("copy.txt");
     KafkaJvm newest = new KafkaJvm(TestFiles.newestKafkaLibs(), List.of());
-    try (KafkaProcess kafka = KafkaProcess.start(WORK);
+    try (KafkaProcess kafka = KafkaProcess.shared();
         ConnectProcess worker =
             ConnectProcess.start(WORK, "it", kafka.bootstrap(), plugins, Map.of(), newest)) {
       kafka.createTopic("log", 1);

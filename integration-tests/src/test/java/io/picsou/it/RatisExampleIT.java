@@ -125,7 +125,7 @@ class RatisExampleIT {
     for (Path plugin : list(plugins, "*")) {
       run(List.of("cp", "-r", outside + "/target/lib", plugin.toString()));
     }
-    try (KafkaProcess kafka = KafkaProcess.start(data);
+    try (KafkaProcess kafka = KafkaProcess.shared();
         ConnectProcess worker = ConnectProcess.start(data, "ratis", kafka.bootstrap(), plugins)) {
       MEMBERS.forEach(topic -> kafka.createTopic(topic, 1));
       for (Path file : list(data, "[ab][012]-*.properties")) {

@@ -36,7 +36,7 @@ class SendChecksIT {
     Map<String, String> defaults = Map.of("key.converter", JSON, "value.converter", BYTES);
     KafkaJvm jvm = new KafkaJvm(libs, List.of());
 
-    try (KafkaProcess kafka = KafkaProcess.start(work);
+    try (KafkaProcess kafka = KafkaProcess.shared();
         ConnectProcess worker =
             ConnectProcess.start(work, "checks", kafka.bootstrap(), plugins, defaults, jvm)) {
       List.of("plain", "keyed", "large", "damaged").forEach(topic -> kafka.createTopic(topic, 1));

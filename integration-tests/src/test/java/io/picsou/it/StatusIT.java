@@ -51,7 +51,7 @@ class StatusIT {
     TestFiles.unpack(TestFiles.sourceArchive(), plugins);
     TestFiles.unpack(TestFiles.sinkArchive(), plugins);
     Map<String, String> strict = Map.of("plugin.discovery", "hybrid_fail");
-    try (KafkaProcess kafka = KafkaProcess.start(WORK);
+    try (KafkaProcess kafka = KafkaProcess.shared();
         ConnectProcess worker =
             ConnectProcess.start(WORK, "s", kafka.bootstrap(), plugins, strict, jvm());
         PrometheusProcess prometheus = new PrometheusProcess(WORK, exporter)) {

@@ -33,7 +33,7 @@ class WorkerDefaultsIT {
     TestFiles.unpack(TestFiles.sinkArchive(), plugins);
     Map<String, String> converters =
         Map.of("key.converter", JSON, "value.converter", JSON, "plugin.discovery", "hybrid_fail");
-    try (KafkaProcess kafka = KafkaProcess.start(WORK);
+    try (KafkaProcess kafka = KafkaProcess.shared();
         ConnectProcess worker =
             ConnectProcess.start(WORK, "json", kafka.bootstrap(), plugins, converters)) {
       kafka.createTopic("log", 1);

@@ -52,7 +52,7 @@ class WorkersIT {
     TestFiles.unpack(TestFiles.sinkArchive(), plugins);
     try (EtcdCluster source = EtcdCluster.start(WORK.resolve("a"), REPLICAS);
         EtcdCluster target = EtcdCluster.start(WORK.resolve("b"), REPLICAS);
-        KafkaProcess kafka = KafkaProcess.start(WORK.resolve("kafka"))) {
+        KafkaProcess kafka = KafkaProcess.shared()) {
       a = source;
       for (int i = 0; i < WORKERS; i++) {
         workersA.add(worker("a", i, kafka));
