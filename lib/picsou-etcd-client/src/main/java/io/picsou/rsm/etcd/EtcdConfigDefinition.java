@@ -154,7 +154,7 @@ final class EtcdConfigDefinition {
         .documentedAs(
             "What to do when etcd no longer has revisions that the connector"
                 + " needs. snapshot: resume with a snapshot of all keys. fail: stop with an"
-                + " error. Use fail until all connectors of the log can read snapshots.");
+                + " error.");
     Setting.inPlace(def, EtcdConfig.ON_RESTORE, Type.STRING, SettingValues.SNAPSHOT)
         .valid(choices)
         .documentedAs(
@@ -191,9 +191,9 @@ final class EtcdConfigDefinition {
     Setting.inPlace(def, EtcdConfig.LEASES, Type.STRING, SettingValues.LEASES_AUTO)
         .valid(choices)
         .documentedAs(
-            "Whether the log replicates leases, so that picsou promote can restore them. auto: a"
+            "Whether the log replicates leases, so that a promotion can restore them. auto: a"
                 + " new log does, an existing log stays as it is. true: switch them on, with a"
-                + " snapshot; upgrade all sources and sinks of the log first. false: switch them"
+                + " snapshot. false: switch them"
                 + " off. The choice is stored in the source cluster and applies to all replicas."
                 + " Needs "
                 + EtcdConfig.ON_COMPACTION
@@ -211,7 +211,7 @@ final class EtcdConfigDefinition {
             "Time between the heartbeats that the source writes to its cluster, from which the"
                 + " standby knows the age of its copy. 0 turns them off. If it is not set, a log"
                 + " that replicates leases in a Connect worker uses 5000, and any other log has no"
-                + " heartbeats. For a log without leases, upgrade all its sources before you set it.");
+                + " heartbeats.");
   }
 
   private static void checkHeartbeat(String key, Object value) {
