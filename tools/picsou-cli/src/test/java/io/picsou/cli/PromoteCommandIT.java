@@ -1,12 +1,15 @@
 package io.picsou.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.LogCopy;
+import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -28,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The procedures of docs/failover.md for {@code picsou mirror}, on real clusters. */
@@ -105,6 +109,50 @@ class PromoteCommandIT {
     List<Long> before = List.of(clientA.revision(), clientB.revision());
     commands.run();
     assertThat(List.of(clientA.revision(), clientB.revision())).isEqualTo(before);
+  }
+
+  @Tag("slow")
+  @ParameterizedTest(name = "from {0} s to {1} s")
+  @CsvSource({"0, 900", "900, 0", "900, 600"})
+  void aSwitchCopiesAWriteThatChangesOnlyTheLease(long oldTtl, long newTtl) {
+    clientA.put(LEASED, "same", oldTtl == 0 ? 0 : clientA.grant(oldTtl));
+    mirror(0, a, b);
+    clientA.put(LEASED, "same", newTtl == 0 ? 0 : clientA.grant(newTtl));
+
+    picsou(0, "promote", b, "--source", a);
+
+    long lease = clientB.get(LEASED).getLease();
+    assertThat(lease == 0 ? 0 : clientB.grantedTtl(lease)).isEqualTo(newTtl);
+  }
+
+  @Tag("slow")
+  @Test
+  void aLeaseThatChangesAtTheFencePreventsTheSwitch() {
+    mirror(0, a, b);
+    Runnable write = () -> clientA.put(PREFIX + "stock", "10", clientA.grant(900));
+
+    assertThat(picsou(when("Fenced", write), 1, "promote", b, "--source", a))
+        .contains("has changed since", "stock");
+  }
+
+  @Tag("slow")
+  @Test
+  void theOldPrimaryStaysACompleteCopyOfEachKeyRange() {
+    mirror(0, a, b);
+    picsou(0, "mirror", a, b, "--until-synced", "--prefix", "billing");
+    long lastSeen = clientA.revision();
+
+    picsou(0, "promote", b, "--source", a);
+
+    RangeRequest past =
+        KeyInterval.ofPrefix(EtcdClient.bytes("billing"))
+            .request()
+            .setRevision(lastSeen + 1)
+            .build();
+    assertThatThrownBy(() -> clientB.member().kv().range(past)).hasMessageContaining("compacted");
+    assertThat(mirror(0, b, a)).contains("stays a complete copy");
+    assertThat(picsou(0, "mirror", b, a, "--until-synced", "--prefix", "billing"))
+        .contains("stays a complete copy");
   }
 
   @Test

@@ -232,6 +232,17 @@ class PlannedSwitchIT {
   }
 
   @Test
+  void aNewLeaseInThePrimaryAtTheFencePreventsTheSwitch() {
+    operator.listen(
+        line -> {
+          if (line.contains("Fenced")) {
+            atA.put("lock/a", "", atA.grant(TTL));
+          }
+        });
+    assertThat(operator.connect(1, "failover", "b")).contains("a has changed", "lock/a");
+  }
+
+  @Test
   void aDeletionDuringThePromotionFailsItsVerification() {
     deleteAt("keys restored", atB);
     assertThat(operator.connect(1, "failover", "b", "--skip=revision,rewrite"))

@@ -3,11 +3,14 @@ package io.picsou.rsm.etcd.internal.failover;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.promotion.KeyIndex;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.Page;
@@ -17,7 +20,8 @@ import java.util.function.UnaryOperator;
 
 /**
  * Verifies key by key that a target equals its source. A checkpoint only chooses the revision to
- * compare with: it is never taken as proof. Not thread-safe.
+ * compare with, and the keys whose leases may differ. It is never taken as proof of a value. Not
+ * thread-safe.
  */
 public final class CopyVerifier {
   private final Site source;
@@ -86,11 +90,11 @@ public final class CopyVerifier {
     }
     // The checkpoint of an idle writer can lag although no replicated key differs.
     long revision = Math.max(sourceRevision, checkpoint.revision());
-    Result result = compare(revision, state.revision(), this::scanValues);
+    Result result = compare(revision, state, this::scanValues);
     if (result.status() == Status.EQUAL || checkpoint.revision() == 0) {
       return result;
     }
-    Result atCheckpoint = compare(checkpoint.revision(), state.revision(), this::scanValues);
+    Result atCheckpoint = compare(checkpoint.revision(), state, this::scanValues);
     boolean differs =
         atCheckpoint.sourceRevision() == checkpoint.revision()
             && !atCheckpoint.differences().isEmpty();
@@ -106,47 +110,45 @@ public final class CopyVerifier {
     return targetIndex.load(target.etcd(), RoleStore.header(target).getRevision()) && hasSource;
   }
 
-  /** Compares the current revisions of both sites, regardless of the checkpoint. */
+  /** Compares the current revisions of both sites, also if the target is incomplete or fenced. */
   Result compareNow() throws InterruptedException {
     return compare(
         RoleStore.header(source).getRevision(),
-        RoleStore.header(target).getRevision(),
+        targetStore.read(source).state(),
         this::scanDigests);
   }
 
   /** Compares two revisions. Returns null if one of them cannot be read. */
   private interface Method {
-    Result scan(long sourceRevision, long targetRevision) throws InterruptedException;
+    Result scan(long sourceRevision, ClusterState state) throws InterruptedException;
   }
 
-  private Result scanValues(long sourceRevision, long targetRevision) throws InterruptedException {
+  private Result scanValues(long sourceRevision, ClusterState state) throws InterruptedException {
     return scan(
-        comparison.at(sourceRevision, targetRevision),
-        value -> value,
-        sourceRevision,
-        targetRevision);
+        comparison.at(sourceRevision, state.revision()), value -> value, sourceRevision, state);
   }
 
-  private Result scanDigests(long sourceRevision, long targetRevision) throws InterruptedException {
+  private Result scanDigests(long sourceRevision, ClusterState state) throws InterruptedException {
     MergeCursor keys =
         new MergeCursor(
             sourceIndex.at(source.etcd(), sourceRevision),
-            targetIndex.at(target.etcd(), targetRevision));
-    return scan(keys, KeyComparison::digest, sourceRevision, targetRevision);
+            targetIndex.at(target.etcd(), state.revision()));
+    return scan(keys, KeyComparison::digest, sourceRevision, state);
   }
 
   /**
    * Compares the sites at the given revisions, and reuses the previous result if they are
    * unchanged. If the source revision is compacted, the current one is used instead.
    */
-  private Result compare(long sourceRevision, long targetRevision, Method method)
+  private Result compare(long sourceRevision, ClusterState state, Method method)
       throws InterruptedException {
+    long targetRevision = state.revision();
     if (lastResult == null
         || lastResult.sourceRevision() != sourceRevision
         || lastResult.targetRevision() != targetRevision) {
-      Result result = method.scan(sourceRevision, targetRevision);
+      Result result = method.scan(sourceRevision, state);
       if (result == null) {
-        result = method.scan(RoleStore.header(source).getRevision(), targetRevision);
+        result = method.scan(RoleStore.header(source).getRevision(), state);
       }
       lastResult = result == null ? notCompared(targetRevision) : result;
     }
@@ -158,25 +160,32 @@ public final class CopyVerifier {
    * cannot be read.
    *
    * @param form converts a value into what the cursor has for it
+   * @param state the target at the revision that the cursor reads
    */
   private Result scan(
-      MergeCursor keys, UnaryOperator<ByteString> form, long sourceRevision, long targetRevision)
+      MergeCursor keys, UnaryOperator<ByteString> form, long sourceRevision, ClusterState state)
       throws InterruptedException {
+    long targetRevision = state.revision();
     List<String> differences = new ArrayList<>();
     List<String> expired = new ArrayList<>();
     long keysWithoutLease = 0;
     long lastWrite = 0;
     try {
+      long leasesUpTo = revisionOfLeases(state);
       while (differences.size() < KeyComparison.EXAMPLES && keys.advance()) {
         Page.Item item = keys.sourceItem();
         if (item != null) {
           lastWrite = Math.max(lastWrite, item.revision());
           keysWithoutLease += item.leased() ? 0 : 1;
         }
-        if (keys.same()) {
+        if (keys.same() && item.revision() <= leasesUpTo) {
           continue;
         }
         ByteString key = target.root().concat(keys.suffix());
+        // A put can change the lease of a key and keep its value.
+        if (keys.same() && KeyLease.of(item).equals(recordedLease(key, targetRevision))) {
+          continue;
+        }
         if (item != null && keys.targetItem() == null && isSaved(key, item, form, targetRevision)) {
           continue;
         }
@@ -204,6 +213,28 @@ public final class CopyVerifier {
   }
 
   /**
+   * Returns the source revision that the target's lease records describe, or {@link Long#MAX_VALUE}
+   * if leases are not replicated or that revision is unknown.
+   */
+  private long revisionOfLeases(ClusterState state) throws InterruptedException {
+    long revision = 0;
+    if (state.checkpoint() != null) {
+      revision = state.checkpoint().revision();
+    } else if (state.record() != null) {
+      revision = state.record().branch().revision();
+    }
+    ByteString key = leaseKeys().fact(target.isMirror() ? SourceFact.REVISION : SourceFact.SHIFT);
+    KeyValue fact =
+        Requests.ifAllowed(() -> target.etcd().get("reading the source's revision", key, 0));
+    return revision > 0 && fact != null && fact.getVersion() > 0 ? revision : Long.MAX_VALUE;
+  }
+
+  private KeyLease recordedLease(ByteString key, long targetRevision) throws InterruptedException {
+    LeaseRecord record = LeaseRecord.decode(leaseRecord(key, targetRevision).getValue());
+    return record == null ? KeyLease.NONE : record.lease();
+  }
+
+  /**
    * Returns whether a key of the target has a lease record, or a promotion has given it a lease.
    */
   private boolean isLeased(ByteString key, Page.Item item, long targetRevision)
@@ -225,8 +256,11 @@ public final class CopyVerifier {
   }
 
   private KeyValue leaseRecord(ByteString key, long targetRevision) throws InterruptedException {
-    LeaseKeys leaseKeys = LeaseKeys.of(target.checkpointKey(), target.config().appliedPrefix());
-    return target.etcd().get("reading a lease record", leaseKeys.record(key), targetRevision);
+    return target.etcd().get("reading a lease record", leaseKeys().record(key), targetRevision);
+  }
+
+  private LeaseKeys leaseKeys() {
+    return LeaseKeys.of(target.checkpointKey(), target.config().appliedPrefix());
   }
 
   private static Result notCompared(long targetRevision) {

@@ -43,6 +43,8 @@ public final class Promotion {
   /** The keys of the ranges that are not prepared yet. */
   private final Map<KeyIntervals, KeyIndex> indexes = new HashMap<>();
 
+  private boolean hasCompacted;
+
   /** Creates a promotion that leaves out the given parts. */
   public Promotion(Set<Skip> skipped) {
     this.skipped = Set.copyOf(skipped);
@@ -226,7 +228,11 @@ public final class Promotion {
       throws InterruptedException {
     // A watch from the compacted revision itself still works, so that must be above the goal.
     long revision = owner.commit("ending the promotion", emptyWrite(standby));
-    if (!skipped.contains(Skip.COMPACTION) && compaction.tryAt(revision)) {
+    // The old primary rejoins each earlier range at the revision of its promotion, which a second
+    // compaction would discard.
+    boolean isRedundant = hasCompacted && !standby.isSourceLost() && compaction.isUnnecessary();
+    if (!isRedundant && !skipped.contains(Skip.COMPACTION) && compaction.tryAt(revision)) {
+      hasCompacted = true;
       out.accept(
           String.format(
               Locale.ROOT,
