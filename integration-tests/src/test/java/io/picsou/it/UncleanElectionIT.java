@@ -156,7 +156,12 @@ class UncleanElectionIT {
       }
     }
     assertThat(damaged).hasSize(2 * partitions);
-    request("the reassignment", admin -> admin.alterPartitionReassignments(placement).all().get());
+    awaitBrokers(
+        "the reassignment",
+        admin -> {
+          admin.alterPartitionReassignments(placement).all().get();
+          return true;
+        });
     awaitInSync(damaged, Set.of(LEADER, STALE));
 
     brokers.process(STALE - 1).close();
@@ -186,6 +191,7 @@ class UncleanElectionIT {
     repeat(description, condition, holds -> holds);
   }
 
+  /** Repeats a request until it has a response, which must not be null. */
   private <T> T request(String description, Request<T> request) {
     return repeat(description, request, response -> true);
   }
