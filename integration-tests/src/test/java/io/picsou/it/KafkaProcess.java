@@ -90,6 +90,7 @@ final class KafkaProcess implements AutoCloseable {
 
   /** Sends a signal to the broker, such as STOP or CONT. */
   void signal(String name) throws IOException, InterruptedException {
+    requireOwn();
     signal(broker.process(0), name);
   }
 
@@ -101,7 +102,15 @@ final class KafkaProcess implements AutoCloseable {
   }
 
   void kill() {
+    requireOwn();
     broker.close();
+  }
+
+  /** A fault of the shared broker would fail the later tests of this JVM instead of its cause. */
+  private void requireOwn() {
+    if (this == shared) {
+      throw new IllegalStateException("A test that disturbs its broker must start its own.");
+    }
   }
 
   void restart() {
