@@ -34,6 +34,7 @@ final class PacketLoss {
   private static final int TCP_CHECKSUM = TCP + 16;
 
   private static final int IPV4 = 0x0800;
+  private static final byte GSO_NONE = 0;
   private static final int GSO_TCPV4 = 1;
   private static final int GSO_ECN = 0x80;
   private static final int FIN_AND_PSH = 0x09;
@@ -79,6 +80,10 @@ final class PacketLoss {
     part.clear().put(frame.slice(0, headers)).put(frame.slice(from, to - from)).flip();
     int removed = frame.limit() - part.limit();
     virtio(part).putChar(HEADER_LENGTH, (char) (headers - ETHERNET));
+    if (to - from <= virtio(frame).getChar(GSO_SIZE)) {
+      // The kernel drops a frame that asks for segmentation, but holds only one segment.
+      part.put(GSO_TYPE, GSO_NONE).putChar(GSO_SIZE, (char) 0);
+    }
     part.putChar(IP_LENGTH, (char) (part.limit() - IP));
     part.putInt(TCP_SEQUENCE, frame.getInt(TCP_SEQUENCE) + from - headers);
     addToChecksum(IP_CHECKSUM, removed);

@@ -59,7 +59,10 @@ class PacketLossTest {
   private static byte[] frame(byte[] payload, int from, int to) {
     int length = to - from;
     ByteBuffer frame = ByteBuffer.allocate(HEADERS + length).order(ByteOrder.nativeOrder());
-    frame.put(1, (byte) 1).putChar(2, (char) 66).putChar(4, (char) SEGMENT);
+    frame.putChar(2, (char) 66);
+    if (length > SEGMENT) {
+      frame.put(1, (byte) 1).putChar(4, (char) SEGMENT);
+    }
     frame.order(ByteOrder.BIG_ENDIAN).putShort(22, (short) 0x0800);
     frame.put(24, (byte) 0x45).putChar(26, (char) (52 + length));
     frame.putChar(34, (char) Math.floorMod(-(0x4500 + 52 + length), 0xffff));
