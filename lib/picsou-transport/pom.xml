@@ -128,6 +128,8 @@
         <artifactId>protobuf-maven-plugin</artifactId>
         <configuration>
           <protocArtifact>com.google.protobuf:protoc:${protobuf.version}:exe:${os.detected.classifier}</protocArtifact>
+          <!-- Regenerated sources would make Maven compile all dependent modules again. -->
+          <checkStaleness>true</checkStaleness>
           <pluginId>grpc-java</pluginId>
           <pluginArtifact>io.grpc:protoc-gen-grpc-java:${grpc.version}:exe:${os.detected.classifier}</pluginArtifact>
           <pluginParameter>@generated=omit</pluginParameter>
