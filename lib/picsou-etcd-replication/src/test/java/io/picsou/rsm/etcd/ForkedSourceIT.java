@@ -5,6 +5,8 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ObjectArrays;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.timeline.AppliedHistory;
+import io.picsou.rsm.etcd.internal.timeline.Timeline;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -90,13 +92,18 @@ class ForkedSourceIT {
     }
   }
 
-  /** No anchor follows the lost writes, and both histories have the same last revisions. */
+  /**
+   * Both histories have the same last revisions. After a gap, only a lost anchor reveals the fork.
+   */
   @ParameterizedTest(name = "compacted: {0}")
   @ValueSource(booleans = {false, true})
   void theSinkStopsAndKeepsTheLostWrites(boolean compacts) {
     write(1, "/lost", 3);
     write(1, "/same", 3);
     awaitKey("/same2");
+    if (compacts) {
+      awaitNextAnchor();
+    }
     Map<String, String> before = target.content("/");
     recover();
     write(0, "/new", 3);
@@ -104,6 +111,38 @@ class ForkedSourceIT {
     if (compacts) {
       compact();
     }
+    assertStopsWith(before);
+  }
+
+  private void awaitNextAnchor() {
+    Timeline before = appliedTimeline();
+    try (EtcdClient source = from.client(1)) {
+      source.put("picsou/applied/snapshot/a", "begin");
+    }
+    await().until(() -> !appliedTimeline().equals(before));
+  }
+
+  private Timeline appliedTimeline() {
+    return AppliedHistory.parse(target.get("picsou/applied/digest/a").getValue()).timeline();
+  }
+
+  @ParameterizedTest(name = "compacted: {0}")
+  @ValueSource(booleans = {false, true})
+  void aRebuiltSourceWithoutOffsetsChangesNothing(boolean compacts) {
+    awaitKey("/committed2");
+    copy.close();
+    Map<String, String> before = target.content("/");
+    from.wipe();
+    write(0, "/new", 50);
+    if (compacts) {
+      compact();
+    }
+    survivor = new LogCopy(from, 0, to, PROOF);
+
+    assertStopsWith(before);
+  }
+
+  private void assertStopsWith(Map<String, String> before) {
     for (int start = 0; start < 2; start++) {
       survivor.start();
       await().until(() -> survivor.failure() != null);

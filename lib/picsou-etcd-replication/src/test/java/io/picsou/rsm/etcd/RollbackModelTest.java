@@ -58,6 +58,20 @@ class RollbackModelTest {
     }
   }
 
+  @Test
+  void theStandbyAppliesNothingOfARebuiltPrimary() throws InterruptedException {
+    int stopped = 0;
+    int seeds = Integer.getInteger("picsou.histories", 100);
+    for (int seed = 0; seed < seeds; seed++) {
+      World world = new World(seed, false);
+      world.run();
+      world.rebuild();
+      stopped += world.history().diverged() ? 1 : 0;
+    }
+    // The other primaries never pass the standby's checkpoint.
+    assertThat(stopped).isGreaterThan(seeds / 2);
+  }
+
   private static final class World {
     private final int seed;
     private final boolean rollsBack;
@@ -96,6 +110,34 @@ class RollbackModelTest {
       for (int i = 0; i < 300 && !history().diverged(); i++) {
         disturb(any(replicas));
         advance();
+      }
+    }
+
+    /** Replaces the whole site with a new one, whose clients write before its sources start. */
+    void rebuild() throws InterruptedException {
+      Map<ByteString, ByteString> copy = standby.cluster().content(REPLICATED);
+      long revision = history().revision();
+      primary.restore(new ModelSource(), 0);
+      for (long i = revision + random.nextInt(-5, 5); i > 0; i--) {
+        primary.write(Map.of(ByteString.copyFromUtf8("new"), ByteString.EMPTY));
+      }
+      if (random.nextBoolean()) {
+        primary.compact(primary.revision());
+      }
+      replicas.replaceAll(each -> new RollbackReplica(source, random));
+      sinks.replaceAll(each -> new RollbackSink(standby));
+
+      backUp();
+      micros += Duration.ofDays(30).toNanos() / 1_000;
+      for (int i = 0; i < 500 && !history().diverged(); i++) {
+        disturb(any(replicas));
+        any(replicas).step(micros);
+        any(sinks).poll(any(replicas).topic, true);
+        assertThat(standby.cluster().content(REPLICATED)).as("seed %d", seed).isEqualTo(copy);
+        assertThat(history())
+            .as("seed %d", seed)
+            .extracting(AppliedHistory::revision)
+            .isEqualTo(revision);
       }
     }
 

@@ -82,7 +82,8 @@ final class Access {
   /** Enables authentication, and gives each user only the permissions that the docs require. */
   void restrictUsers(EtcdCluster cluster, Link link) {
     if (!Etcdctl.hasUser(cluster, OPERATOR)) {
-      Etcdctl.addUser(cluster, READER, List.of(LogLink.MARKERS), List.of(link.readablePrefix()));
+      Etcdctl.addUser(
+          cluster, READER, List.of(link.writablePrefix()), List.of(link.readablePrefix()));
       String copies = link.range.prefix();
       List<String> others =
           link.readablePrefix().equals(copies) ? List.of() : List.of(link.readablePrefix());

@@ -41,6 +41,11 @@ abstract class Link implements AutoCloseable {
   /** Returns the prefix of the keys that its user must be able to read at the source. */
   abstract String readablePrefix();
 
+  /** Returns the keys that its user may write in the source. */
+  String writablePrefix() {
+    return LogLink.MARKERS;
+  }
+
   /**
    * Returns whether the checkpoint in this revision of the target says that all keys are copied.
    */

@@ -22,6 +22,7 @@ final class LogLink extends Link {
   static final String MARKERS = APPLIED_PREFIX + "snapshot/";
 
   private final String log;
+  private final boolean proves;
   private final List<Topic> topics = new ArrayList<>();
 
   /** Where snapshots start (true) and end (false). */
@@ -33,8 +34,9 @@ final class LogLink extends Link {
   /** How often the source had been restored when the last snapshot started. */
   private volatile int restoresBeforeSnapshot;
 
-  LogLink(String log, Site from, Site to, Range range) {
+  LogLink(String log, Site from, Site to, Range range, boolean proves) {
     super(from, to, range);
+    this.proves = proves;
     this.log = log;
   }
 
@@ -53,6 +55,11 @@ final class LogLink extends Link {
     settings.put(EtcdConfig.STALL_TIMEOUT, "1000");
     settings.put(EtcdConfig.INCLUDE, range.prefix());
     settings.put(EtcdConfig.FOREIGN_KEYS, replaces ? "replace" : "fail");
+    if (proves) {
+      settings.put(EtcdConfig.HISTORY_PROOF, "true");
+      settings.put(EtcdConfig.ON_RESTORE, "fail");
+      settings.put(EtcdConfig.FORWARD_APPLIED, "true");
+    }
     return EtcdConfig.of(settings);
   }
 
@@ -84,6 +91,11 @@ final class LogLink extends Link {
   @Override
   void askForSnapshot() {
     from.clients.call(client -> client.put(MARKERS + log, "begin"));
+  }
+
+  @Override
+  String writablePrefix() {
+    return proves ? APPLIED_PREFIX : MARKERS;
   }
 
   @Override

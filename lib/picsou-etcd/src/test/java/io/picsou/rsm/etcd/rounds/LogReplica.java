@@ -61,6 +61,9 @@ final class LogReplica implements Instance {
 
   private void read() throws InterruptedException {
     try (EtcdLogReader reader = EtcdLogReader.open(source, log, topic.offset())) {
+      if (source.provesHistory()) {
+        reader.startHeartbeats(source, log); // They carry the anchors.
+      }
       while (!stop) {
         Frame frame = reader.read(1 << 20, TICK);
         if (frame != null) {

@@ -22,6 +22,14 @@ final class OneWayRound extends Round {
    */
   private static final Pattern ENDED = Pattern.compile("sink is gone, delete key (\\S+)\\. ");
 
+  /** What replicates the keys. */
+  enum Kind {
+    MIRROR,
+    LOG,
+    LOG_WITH_PROOF
+  }
+
+  private final Kind kind;
   private final boolean log;
   private final Range range;
   private final boolean replaces;
@@ -32,9 +40,10 @@ final class OneWayRound extends Round {
   private int directionChanges;
   private int ticks;
 
-  OneWayRound(boolean log, long seed, Set<Fault> allowed) {
-    super(log ? "log" : "mirror", seed, allowed);
-    this.log = log;
+  OneWayRound(Kind kind, long seed, Set<Fault> allowed) {
+    super(kind.name(), seed, allowed);
+    this.kind = kind;
+    this.log = kind != Kind.MIRROR;
     this.range = new Range(random.nextInt(3) == 0 ? "" : Clients.KEYS);
     this.replaces = random.nextInt(4) == 0;
     describe("keys '%s'%s", range.prefix(), replaces ? ", replacing foreign keys" : "");
@@ -54,7 +63,7 @@ final class OneWayRound extends Round {
 
   private Link newLink() {
     return log
-        ? new LogLink("log" + directionChanges, source, target, range)
+        ? new LogLink("log" + directionChanges, source, target, range, kind == Kind.LOG_WITH_PROOF)
         : new MirrorLink(source, target, range);
   }
 

@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.rounds;
 
 import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.rsm.etcd.rounds.OneWayRound.Kind;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,13 +37,26 @@ class RoundsIT {
   @TestFactory
   Stream<DynamicTest> mirrors() {
     return rounds(
-        (seed, allowed) -> new OneWayRound(false, seed, allowed), EnumSet.allOf(Fault.class));
+        (seed, allowed) -> new OneWayRound(Kind.MIRROR, seed, allowed), EnumSet.allOf(Fault.class));
   }
 
   @TestFactory
   Stream<DynamicTest> logs() {
     return rounds(
-        (seed, allowed) -> new OneWayRound(true, seed, allowed), EnumSet.allOf(Fault.class));
+        (seed, allowed) -> new OneWayRound(Kind.LOG, seed, allowed), EnumSet.allOf(Fault.class));
+  }
+
+  /** The source loses nothing, so the check of its history must never stop replication. */
+  @TestFactory
+  Stream<DynamicTest> logsWithProof() {
+    EnumSet<Fault> losses =
+        EnumSet.of(
+            Fault.RESTORED_SOURCE,
+            Fault.RESTORED_SOURCE_WITH_OTHER_ID,
+            Fault.CHANGED_DIRECTION_AND_BACK);
+    return rounds(
+        (seed, allowed) -> new OneWayRound(Kind.LOG_WITH_PROOF, seed, allowed),
+        EnumSet.complementOf(losses));
   }
 
   @TestFactory

@@ -54,7 +54,7 @@ final class TwoWayRound extends Round {
     describe("%d members and %d", sites[0].cluster.size(), sites[1].cluster.size());
     for (side = 0; side < 2; side++) {
       source().clients.write(30);
-      links[side] = new LogLink("log" + side, source(), target(), RANGE);
+      links[side] = new LogLink("log" + side, source(), target(), RANGE, /* proves= */ false);
     }
     for (side = 1; side >= 0; side--) {
       startLink();

@@ -3,9 +3,6 @@ package io.picsou.rsm.etcd.internal.timeline;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.etcd.EtcdCaller;
-import io.picsou.rsm.etcd.keys.KeyIntervals;
-import io.picsou.rsm.etcd.keys.ReservedKeys;
-import java.util.List;
 import java.util.function.IntSupplier;
 
 /**
@@ -23,11 +20,6 @@ public final class AnchorWriter {
 
   private long lastConnection = -1;
   private long numberAtConnect;
-
-  /** The last search, or null, and its anchor. A write that etcd refuses must not repeat it. */
-  private WitnessSearch search;
-
-  private Anchor searched;
 
   public AnchorWriter(TimelineStore store, HistoryProver prover, IntSupplier random) {
     this.store = store;
@@ -54,9 +46,7 @@ public final class AnchorWriter {
       return null;
     }
     if (at.timeline() == null) {
-      return stored.getModRevision() > at.revision()
-          ? null
-          : origin(own, stored, at.shift(), List.of());
+      return stored.getModRevision() > at.revision() ? null : origin(own, stored, at.shift());
     }
     Anchor anchor = own.anchorFor(at.shift(), stored);
     if (anchor == null || anchor.timeline().last() >= at.lastWrite()) {
@@ -77,7 +67,7 @@ public final class AnchorWriter {
             Timeline.THIS_REVISION,
             at.revision(),
             at.digest());
-    return own.write(stored, at.shift(), next).addSuccess(own.end(old, List.of())).build();
+    return own.write(stored, at.shift(), next).addSuccess(own.end(old)).build();
   }
 
   /** Only a timeline that has begun during the present connection may be extended. */
@@ -111,27 +101,18 @@ public final class AnchorWriter {
     if (afterRestore) {
       return store.write(stored, shift, first(old.timeline().number() + SKIPPED_TIMELINES)).build();
     }
-    if (search == null || !old.equals(searched)) {
-      KeyIntervals keys =
-          store.replicated().without(ReservedKeys.of(store.keys().prefix()).prefixes());
-      searched = old;
-      search = new WitnessSearch(store.source(), keys, old.timeline().last());
-    }
-    // With another filter, the standby lacks keys for a good reason.
-    List<Witness> witnesses =
-        old.keys().equals(store.replicated().digest()) ? search.finish() : List.of();
-    return origin(store, stored, shift, witnesses);
+    return origin(store, stored, shift);
   }
 
   /** Returns the write at whose revision a new digest begins. */
-  private TxnRequest origin(TimelineStore own, KeyValue stored, long shift, List<Witness> witnesses)
+  private TxnRequest origin(TimelineStore own, KeyValue stored, long shift)
       throws InterruptedException {
     Anchor old = Anchor.of(stored);
     if (old == null) {
-      return own.write(stored, shift, first(1)).build();
+      return own.write(stored, shift, first(Timeline.firstNumber(random.getAsInt()))).build();
     }
     return own.write(stored, shift, first(old.timeline().number() + 1))
-        .addSuccess(own.end(old.timeline(), witnesses))
+        .addSuccess(own.end(old.timeline()))
         .build();
   }
 

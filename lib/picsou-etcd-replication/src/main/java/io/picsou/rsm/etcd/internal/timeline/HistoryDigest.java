@@ -19,6 +19,13 @@ public final class HistoryDigest {
   /** Holds the digest of all earlier entries, in four bytes. */
   private static final String HEADER = "picsou.previous";
 
+  /**
+   * Stands for the history of a cluster that has no anchor, such as one that was rebuilt. A standby
+   * that has seen an anchor refuses it, whereas it must accept entries without any digest from
+   * older sources.
+   */
+  static final int NO_ANCHOR = 0;
+
   private static final int EMPTY_PAYLOAD_BYTES = new EtcdRevision(List.of()).encode().length;
 
   private HistoryDigest() {}

@@ -8,11 +8,9 @@ import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -22,7 +20,8 @@ import java.util.TreeMap;
  *   state       entry                                          next state
  *   unchecked   has a lineage                                  checked
  *   checked     is the next one, and follows the same digest   checked
- *   checked     follows a gap, and its lineage fits            checked
+ *   checked     is the next one, and follows another digest    diverged
+ *   checked     has a lineage that does not contradict it      checked
  *   checked     has no proof, as from an older source          unchecked
  *   checked     any other                                      diverged
  * </pre>
@@ -49,12 +48,6 @@ public final class HistoryGuard {
   /** The generation for which the pending entries were checked. */
   private long checkedGeneration = -1;
 
-  /**
-   * The witnesses that the standby is known to agree with, so that a retry does not read them
-   * again.
-   */
-  private final Set<Witness> confirmed = new HashSet<>();
-
   public HistoryGuard(EtcdCaller standby, SinkKeys keys) {
     this.standby = standby;
     this.keys = keys;
@@ -75,7 +68,7 @@ public final class HistoryGuard {
     applied = SinkCheckpoint.sequence(checkpoint);
     stored = after(applied);
     pending.headMap(applied, true).clear();
-    confirmed.clear();
+
     if (generation != checkedGeneration) {
       stored = applied == 0 ? null : AppliedHistory.read(standby, keys, writtenAt, 0);
       for (Pending each : List.copyOf(pending.values())) {
@@ -91,11 +84,11 @@ public final class HistoryGuard {
   }
 
   /**
-   * Checks the next entry. Before the start of a snapshot, all earlier entries must be applied.
+   * Checks the next entry.
    *
    * @throws DivergedException if it belongs to another history
    */
-  public void add(Entry entry) throws InterruptedException {
+  public void add(Entry entry) {
     if (entry.sequence() <= applied) {
       return;
     }
@@ -117,7 +110,7 @@ public final class HistoryGuard {
     }
     if (before != null
         && (before.diverged()
-            || !(isChained ? follows(before, previous, after) : fits(before, lineage, entry)))) {
+            || !(isChained ? follows(before, previous, after) : fits(before, previous, lineage)))) {
       throw new DivergedException(keys.log(), before.revision());
     }
     pending.put(entry.sequence(), new Pending(entry, after));
@@ -128,28 +121,11 @@ public final class HistoryGuard {
     return previous == before.digest() && (!isBegun || before.begun() == after.digest());
   }
 
-  private boolean fits(AppliedHistory before, Lineage lineage, Entry entry)
-      throws InterruptedException {
-    if (lineage == null || !entry.isStart() || lineage.proves(before) || !lineage.reaches(before)) {
-      return true;
-    }
-    if (lineage.contradicts(before)) {
-      return false;
-    }
-    for (Witness witness : lineage.witnesses()) {
-      if (!confirmed.contains(witness) && witness.contradicts(standby, before, writtenAt)) {
-        return isIncomplete();
-      }
-      confirmed.add(witness);
-    }
-    return true;
-  }
-
-  private boolean isIncomplete() throws InterruptedException {
-    return standby
-        .get("reading the state of the copy", keys.state(), 0)
-        .getValue()
-        .equals(SinkKeys.INCOMPLETE);
+  /**
+   * A snapshot with a digest but without a lineage comes from a cluster that has no anchor at all.
+   */
+  private static boolean fits(AppliedHistory before, Integer previous, Lineage lineage) {
+    return lineage == null ? previous == null : !lineage.contradicts(before);
   }
 
   /** Returns what a transaction must write together with a checkpoint. */

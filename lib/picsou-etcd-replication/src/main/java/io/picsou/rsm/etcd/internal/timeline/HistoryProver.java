@@ -53,8 +53,14 @@ public final class HistoryProver implements AutoCloseable {
   /** The position of the prepared revision, still with the digest before it. */
   private Position prepared;
 
+  /** What the prepared revision has written to the key of the anchor, or null. */
+  private KeyValue preparedAnchor;
+
   /** What the prepared revision's entry says about the timelines, or null. */
   private Lineage lineage;
+
+  /** Whether the cluster is known to have no anchor of this log at the {@link #position}. */
+  private boolean hasNoAnchor;
 
   /**
    * Creates a prover without contacting etcd.
@@ -100,6 +106,7 @@ public final class HistoryProver implements AutoCloseable {
     Position before = position();
     if (before == null || before.revision() != number - 1 || before.shift() != shift) {
       before = new Position(connection.getAsLong(), shift, number - 1, null, 0, number - 1);
+      hasNoAnchor = false;
       if (enabled && !isOrigin) {
         before = recompute(before);
         position = before;
@@ -113,7 +120,7 @@ public final class HistoryProver implements AutoCloseable {
     if (timeline != null && startsSnapshot) {
       lineage = store.readLineage(timeline, number);
     } else if (timeline != null && written != null) {
-      lineage = new Lineage(number, List.of(timeline), List.of());
+      lineage = new Lineage(number, List.of(timeline));
     }
     long lastWrite =
         store
@@ -122,6 +129,7 @@ public final class HistoryProver implements AutoCloseable {
                     Lists.transform(revision.events(), each -> each.getKv().getKey()))
             ? before.lastWrite()
             : number;
+    preparedAnchor = written;
     prepared =
         new Position(before.connection(), shift, number, timeline, before.digest(), lastWrite);
   }
@@ -141,6 +149,7 @@ public final class HistoryProver implements AutoCloseable {
       if (!at.equals(replayed)) {
         endReplay();
         KeyValue anchor = store.readAnchor(at.revision());
+        hasNoAnchor = anchor.getVersion() == 0;
         if (store.anchorFor(at.shift(), anchor) == null) {
           return at;
         }
@@ -177,11 +186,17 @@ public final class HistoryProver implements AutoCloseable {
   /** Returns the entry of the prepared revision with its proof, and advances to it. */
   public Entry stamp(Entry entry) {
     Timeline timeline = prepared.timeline();
+    boolean isUnanchored = hasNoAnchor && preparedAnchor == null;
+    if (preparedAnchor != null) {
+      hasNoAnchor = enabled && preparedAnchor.getVersion() == 0;
+    }
     if (timeline == null) {
       position = prepared;
-      return entry;
+      return isUnanchored
+          ? withHeaders(entry, List.of(HistoryDigest.header(HistoryDigest.NO_ANCHOR)))
+          : entry;
     }
-    List<Header> headers = new ArrayList<>(entry.headers());
+    List<Header> headers = new ArrayList<>();
     int digest = timeline.digest();
     if (timeline.last() != prepared.revision()) {
       headers.add(HistoryDigest.header(prepared.digest()));
@@ -198,6 +213,12 @@ public final class HistoryProver implements AutoCloseable {
             timeline,
             digest,
             prepared.lastWrite());
+    return withHeaders(entry, headers);
+  }
+
+  private static Entry withHeaders(Entry entry, List<Header> added) {
+    List<Header> headers = new ArrayList<>(entry.headers());
+    headers.addAll(added);
     return new Entry(entry.sequence(), entry.key(), entry.payload(), headers);
   }
 

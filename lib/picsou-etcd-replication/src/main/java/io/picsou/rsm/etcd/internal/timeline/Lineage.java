@@ -14,13 +14,19 @@ import java.util.regex.Pattern;
  *
  * @param revision a revision at which the cluster had this past
  * @param timelines its latest timelines, oldest first. There is at least one
+ * @param witnesses what a source of 1.4.0 has stored. They are only passed on, so that all replicas
+ *     make the same entries
  */
-public record Lineage(long revision, List<Timeline> timelines, List<Witness> witnesses) {
+public record Lineage(long revision, List<Timeline> timelines, List<String> witnesses) {
   static final String HEADER = "picsou.lineage";
 
   private static final Pattern START = Pattern.compile("v1 revision=([0-9]{1,18}) ");
   private static final String TIMELINE = "timeline=";
   private static final String WITNESS = "witness=";
+
+  Lineage(long revision, List<Timeline> timelines) {
+    this(revision, timelines, List.of());
+  }
 
   /** Returns the lineage in an entry, or null. */
   static Lineage of(Entry entry) {
@@ -36,15 +42,15 @@ public record Lineage(long revision, List<Timeline> timelines, List<Witness> wit
       return null;
     }
     List<Timeline> timelines = new ArrayList<>();
-    List<Witness> witnesses = new ArrayList<>();
+    List<String> witnesses = new ArrayList<>();
     for (String word : Splitter.on(' ').split(text.substring(start.end()))) {
       if (word.startsWith(TIMELINE)) {
         timelines.add(Timeline.parse(word.substring(TIMELINE.length())));
       } else if (word.startsWith(WITNESS)) {
-        witnesses.add(Witness.parse(word.substring(WITNESS.length())));
+        witnesses.add(word.substring(WITNESS.length()));
       }
     }
-    boolean valid = !timelines.isEmpty() && !timelines.contains(null) && !witnesses.contains(null);
+    boolean valid = !timelines.isEmpty() && !timelines.contains(null);
     return valid ? new Lineage(Long.parseLong(start.group(1)), timelines, witnesses) : null;
   }
 
@@ -64,14 +70,17 @@ public record Lineage(long revision, List<Timeline> timelines, List<Witness> wit
     return timelines.stream().anyMatch(each -> each.digest() == standby.digest());
   }
 
-  /** Returns whether this lineage is long enough to say anything about a standby. */
-  boolean reaches(AppliedHistory standby) {
-    return timelines.get(0).number() <= standby.timeline().number();
+  /**
+   * Returns whether this is a standby's own primary, which no longer lists the standby's timeline.
+   * That is the case after an accepted restore, or after many later timelines.
+   */
+  boolean hasForgotten(AppliedHistory standby) {
+    return timelines.get(0).follows(standby.timeline(), 0);
   }
 
-  /** Returns whether a standby has revisions that the cluster has lost, by the timelines alone. */
+  /** Returns whether a standby has an anchor or a revision that the cluster lacks. */
   boolean contradicts(AppliedHistory standby) {
-    if (proves(standby) || !reaches(standby)) {
+    if (proves(standby) || hasForgotten(standby)) {
       return false;
     }
     Timeline seen = standby.timeline();

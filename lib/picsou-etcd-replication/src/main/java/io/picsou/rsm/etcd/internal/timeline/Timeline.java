@@ -10,6 +10,7 @@ import java.util.regex.Pattern;
  * time without ending its connections, so its two histories continue in different timelines. The
  * stored form is {@code NUMBER:ID:FIRST:LAST:DIGEST}. Immutable.
  *
+ * @param number counts from the {@link #firstNumber} of its cluster
  * @param id is random, because both histories use the next number
  * @param first the revision that began the timeline
  * @param last the revision of its latest {@link Anchor}
@@ -18,6 +19,9 @@ import java.util.regex.Pattern;
 public record Timeline(long number, int id, long first, long last, int digest) {
   /** Stands for the revision of the write that stores it, which its writer cannot know. */
   static final long THIS_REVISION = 0;
+
+  /** The distance between the first numbers of two clusters. */
+  private static final long NUMBERS_PER_CLUSTER = 1_000_000_000;
 
   private static final Pattern FORMAT =
       Pattern.compile("([0-9]{1,18}):([0-9a-f]{8}):([0-9]{1,18}):([0-9]{1,18}):([0-9a-f]{8})");
@@ -34,6 +38,22 @@ public record Timeline(long number, int id, long first, long last, int digest) {
         Long.parseLong(form.group(3)),
         Long.parseLong(form.group(4)),
         HexFormat.fromHexDigits(form.group(5)));
+  }
+
+  /**
+   * Returns the number of a cluster's first timeline. It is random, so that later numbers still
+   * identify the cluster when that timeline is forgotten.
+   */
+  static long firstNumber(int random) {
+    return Math.floorMod(random, NUMBERS_PER_CLUSTER - 1) * NUMBERS_PER_CLUSTER + 1;
+  }
+
+  /**
+   * Returns whether this timeline is of the same cluster as another one, and more than a distance
+   * later.
+   */
+  boolean follows(Timeline earlier, long distance) {
+    return number - earlier.number > distance && number - earlier.number < NUMBERS_PER_CLUSTER / 2;
   }
 
   /** Replaces {@link #THIS_REVISION}. */

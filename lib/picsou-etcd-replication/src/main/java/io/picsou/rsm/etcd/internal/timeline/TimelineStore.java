@@ -67,7 +67,7 @@ public record TimelineStore(EtcdCaller source, SinkKeys keys, KeyIntervals repli
   Lineage readLineage(Timeline current, long revision) throws InterruptedException {
     Lineage past = Lineage.parse(source.get(READING, keys.pastTimelines(), revision).getValue());
     if (past == null || past.current().number() != current.number() - 1) {
-      return new Lineage(revision, List.of(current), List.of());
+      return new Lineage(revision, List.of(current));
     }
     List<Timeline> all = new ArrayList<>(past.timelines());
     all.add(current);
@@ -80,25 +80,11 @@ public record TimelineStore(EtcdCaller source, SinkKeys keys, KeyIntervals repli
     return Requests.compareAndPut(keys.timeline(), stored.getModRevision(), anchor.value());
   }
 
-  /**
-   * Returns the operation that adds a timeline to the past ones.
-   *
-   * @param witnesses replace those of the previous gap, unless there are none
-   */
-  RequestOp end(Timeline ended, List<Witness> witnesses) throws InterruptedException {
-    Lineage lineage = readLineage(ended, 0);
-    List<Timeline> all = lineage.timelines();
-    List<Witness> kept = new ArrayList<>();
-    // If no anchor has followed the previous gap, the standby may not have crossed that gap either.
-    if (witnesses.isEmpty() || ended.first() == ended.last()) {
-      kept.addAll(lineage.witnesses());
-    }
-    kept.addAll(witnesses);
+  /** Returns the operation that adds a timeline to the past ones. */
+  RequestOp end(Timeline ended) throws InterruptedException {
+    List<Timeline> all = readLineage(ended, 0).timelines();
     Lineage past =
-        new Lineage(
-            ended.last(),
-            all.subList(Math.max(0, all.size() - MAX_TIMELINES), all.size()),
-            kept.subList(0, Math.min(kept.size(), WitnessSearch.MAX_WITNESSES)));
+        new Lineage(ended.last(), all.subList(Math.max(0, all.size() - MAX_TIMELINES), all.size()));
     return Requests.put(keys.pastTimelines(), past.value());
   }
 
@@ -119,12 +105,11 @@ public record TimelineStore(EtcdCaller source, SinkKeys keys, KeyIntervals repli
     if (latest == null) {
       return Verdict.DIVERGED;
     }
-    Lineage lineage = new Lineage(head, readLineage(latest.timeline(), 0).timelines(), List.of());
+    Lineage lineage = new Lineage(head, readLineage(latest.timeline(), 0).timelines());
     // After a restore that lost only heartbeats, other writes may have the standby's last
     // revisions.
     boolean followsAcceptedRestore =
-        latest.timeline().number() - standby.timeline().number()
-            > AnchorWriter.SKIPPED_TIMELINES / 2;
+        latest.timeline().follows(standby.timeline(), AnchorWriter.SKIPPED_TIMELINES / 2);
     if (latest.shift() != shift && (followsAcceptedRestore || lineage.proves(standby))) {
       return Verdict.CONTINUES;
     }
@@ -132,7 +117,7 @@ public record TimelineStore(EtcdCaller source, SinkKeys keys, KeyIntervals repli
     try {
       KeyValue anchor = readAnchor(revision);
       if (anchorFor(shift, anchor) != null
-          && (latest.shift() == shift || lineage.reaches(standby))) {
+          && (latest.shift() == shift || !lineage.hasForgotten(standby))) {
         try (DigestReplay replay =
             new DigestReplay(watches.get(), keys, replicated, anchor, revision)) {
           return replay.finish(timeout) == standby.digest() ? Verdict.CONTINUES : Verdict.DIVERGED;

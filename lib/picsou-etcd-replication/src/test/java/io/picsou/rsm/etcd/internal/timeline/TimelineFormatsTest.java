@@ -34,10 +34,7 @@ class TimelineFormatsTest {
   @Property(seed = "1")
   void valuesAreReadBackAndDamagedOnesNeverThrow(@ForAll long seed) {
     Random random = new Random(seed);
-    byte[] key = new byte[1 + random.nextInt(20)];
-    random.nextBytes(key);
-    Witness witness =
-        new Witness(ByteString.copyFrom(key), number(random), number(random), random.nextInt());
+    String witness = "%d:%d:%08x:/key".formatted(number(random), number(random), random.nextInt());
     check(
         new Lineage(number(random), List.of(timeline(random), timeline(random)), List.of(witness)),
         Lineage::value,
@@ -84,7 +81,7 @@ class TimelineFormatsTest {
   }
 
   private static boolean contradicts(long revision, Timeline... timelines) {
-    return new Lineage(revision, List.of(timelines), List.of()).contradicts(STANDBY);
+    return new Lineage(revision, List.of(timelines)).contradicts(STANDBY);
   }
 
   @Test
@@ -98,5 +95,20 @@ class TimelineFormatsTest {
         .as("an unseen timeline")
         .isTrue();
     assertThat(contradicts(29, FIRST)).as("a lower revision").isTrue();
+  }
+
+  @Property(seed = "2")
+  void aShortLineageStillRevealsAnotherCluster(@ForAll long seed) {
+    Random random = new Random(seed);
+    long own = Timeline.firstNumber(random.nextInt());
+    long other = Timeline.firstNumber(random.nextInt());
+    long later = 200 + random.nextInt(3) * AnchorWriter.SKIPPED_TIMELINES;
+    AppliedHistory standby =
+        new AppliedHistory(30, 0xd2, new Timeline(own + random.nextInt(200), 0xa, 10, 20, 0xd1));
+
+    for (long first : List.of(own, other, 1L)) {
+      Lineage lineage = new Lineage(50, List.of(new Timeline(first + later, 0xb, 35, 40, 0)));
+      assertThat(Lineage.parse(lineage.value()).contradicts(standby)).isEqualTo(first != own);
+    }
   }
 }
