@@ -184,7 +184,7 @@ public final class EtcdMember implements AutoCloseable {
 
   /** Returns a watch stub. It has no deadline, so the caller must detect stalls. */
   public WatchGrpc.WatchStub watch() {
-    WatchGrpc.WatchStub stub = WatchGrpc.newStub(channel).withCallCredentials(credentials);
+    WatchGrpc.WatchStub stub = withLogin(WatchGrpc.newStub(channel));
     if (!requireLeader) {
       return stub;
     }
@@ -215,8 +215,11 @@ public final class EtcdMember implements AutoCloseable {
   }
 
   private <S extends AbstractStub<S>> S withDeadline(Duration timeout, S stub) {
-    return stub.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS)
-        .withCallCredentials(credentials);
+    return withLogin(stub.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS));
+  }
+
+  private <S extends AbstractStub<S>> S withLogin(S stub) {
+    return credentials == null ? stub : stub.withInterceptors(credentials);
   }
 
   /**
