@@ -123,7 +123,7 @@ public final class EtcdSinkTask extends ApplierSinkTask {
 
   @Override
   boolean belongsToPair() {
-    return link.isKnown();
+    return link.isManaged();
   }
 
   /** Each replica prefers another member, so that a silent one does not block all of them. */

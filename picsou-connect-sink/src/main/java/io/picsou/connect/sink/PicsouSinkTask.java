@@ -284,7 +284,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
 
   @Override
   boolean belongsToPair() {
-    return LinkId.ofTag(link.link().id()).isKnown();
+    return LinkId.ofTag(link.link().id()).isManaged();
   }
 
   private ConnectException endpointFailure(Throwable cause) {

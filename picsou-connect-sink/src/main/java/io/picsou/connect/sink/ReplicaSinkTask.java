@@ -37,6 +37,13 @@ abstract class ReplicaSinkTask extends SinkTask {
    */
   static final Duration PEER_TIMEOUT = Duration.ofSeconds(30);
 
+  /**
+   * The same if those replicas are tasks of this connector. The partition of a failed task moves on
+   * and fails the others, so this exceeds the 45 s in which a consumer group replaces a lost member
+   * by default.
+   */
+  private static final Duration GROUP_TIMEOUT = Duration.ofSeconds(60);
+
   /** The poll timeout while a cursor searches, which takes a step with each batch. */
   static final Duration SEARCH_POLL_TIMEOUT = Duration.ofMillis(100);
 
@@ -163,18 +170,16 @@ abstract class ReplicaSinkTask extends SinkTask {
 
   /**
    * Returns whether to fail at a gap that the partition cannot fill. A pair's task never does,
-   * because the next snapshot heals its log. Neither does one of several tasks, whose partition
-   * would move on and fail the others.
+   * because {@code picsou connect} reports and repairs its stall. The operators of other connectors
+   * watch for failed tasks.
    *
    * @param hasPeers whether other replicas write to the same destination
    * @param waited for how long the destination has needed the same entry
    */
   final boolean givesUp(boolean hasPeers, Duration waited) {
-    boolean sharesPartitions =
-        hasPeers && !settings.getOrDefault("tasks.max", "1").strip().equals("1");
-    return !belongsToPair()
-        && !sharesPartitions
-        && waited.compareTo(hasPeers ? PEER_TIMEOUT : SOURCE_TIMEOUT) >= 0;
+    boolean isOnlyTask = settings.getOrDefault("tasks.max", "1").strip().equals("1");
+    Duration peerTimeout = isOnlyTask ? PEER_TIMEOUT : GROUP_TIMEOUT;
+    return !belongsToPair() && waited.compareTo(hasPeers ? peerTimeout : SOURCE_TIMEOUT) >= 0;
   }
 
   /** Whether {@code picsou connect} manages the connector. */

@@ -39,6 +39,9 @@ class DamagedPartitionTest {
   private static final Duration ROUND = Duration.ofMillis(250);
   private static final int SNAPSHOT_INTERVAL = 150;
 
+  private static final String DECLARED_LINK = "a-to-b-20260131-235959-3fa2c1";
+  private static final String MANAGED_LINK = DECLARED_LINK + "-r1";
+
   private final List<Replica> replicas = new ArrayList<>();
   private final FakeSender sender = new FakeSender();
   private long now;
@@ -56,6 +59,7 @@ class DamagedPartitionTest {
     final AutoCloseable metrics = worker.publishLag(name);
     final Map<String, String> settings = new HashMap<>(PicsouSinkTaskTest.SETTINGS);
     final boolean sends;
+    String link;
     SinkTask task;
 
     Replica(boolean sends, int tasks) {
@@ -65,6 +69,7 @@ class DamagedPartitionTest {
         settings.putAll(Map.of("topics", "log", "file.path", "unused"));
       }
       settings.putAll(Map.of("name", name, "tasks.max", Integer.toString(tasks)));
+      link = tasks > 1 ? MANAGED_LINK : DECLARED_LINK;
     }
 
     void restart() {
@@ -74,12 +79,13 @@ class DamagedPartitionTest {
       task =
           sends
               ? new PicsouSinkTask(
-                  (link, quorum, after) -> {
+                  (config, quorum, after) -> {
                     openedAfter = after;
                     return sender.openedAt(after);
                   },
                   () -> now)
               : new Applier(this);
+      settings.replace("picsou.link.id", link);
       worker.run(task, settings);
     }
 
@@ -154,6 +160,11 @@ class DamagedPartitionTest {
     Applier(Replica replica) {
       super(FileSinkConnector.SETTINGS, () -> now);
       this.replica = replica;
+    }
+
+    @Override
+    boolean belongsToPair() {
+      return replica.link.equals(MANAGED_LINK);
     }
 
     @Override
@@ -307,6 +318,21 @@ class DamagedPartitionTest {
     work(20);
     assertThat(applied).isEqualTo(11);
     assertThat(replica.stall()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void oneOfSeveralUnmanagedTasksFailsOnceItsPeersHaveHadTime(boolean sends) {
+    Replica replica = add(sends, 3);
+    replica.link = DECLARED_LINK;
+    replica.restart();
+    replica.write(1, 9);
+    replica.write(11, 11);
+
+    work((int) Duration.ofSeconds(55).dividedBy(ROUND));
+
+    assertThatThrownBy(() -> work((int) Duration.ofSeconds(20).dividedBy(ROUND)))
+        .hasMessageContaining("entry 10 belongs there");
   }
 
   /** The broker falls silent after each number of fetches, while its last lag was 0. */

@@ -79,6 +79,13 @@ public record LinkId(String text, long baseRevision) {
     return !text.isEmpty();
   }
 
+  /**
+   * Returns whether a command has started the link, rather than only written its settings to files.
+   */
+  public boolean isManaged() {
+    return baseRevision > 0;
+  }
+
   /** Returns whether this link may resume from a checkpoint for which that link is recorded. */
   public boolean mayResume(LinkId recorded) {
     return recorded.isKnown()
