@@ -103,9 +103,8 @@ record ConnectorDrain(
    * Waits until the sink has applied all that the standby's side has received.
    *
    * @param lastAtSource the last entry that the primary's topic is known to have, or 0
-   * @param isUnused whether the link has applied nothing since a planned switch
    */
-  Result finish(Standby standby, long lastAtSource, boolean isUnused) throws InterruptedException {
+  Result finish(Standby standby, long lastAtSource) throws InterruptedException {
     if (Handover.isUnfinished(link, found)) {
       return new Result(
           Verdict.UNVERIFIED,
@@ -121,7 +120,7 @@ record ConnectorDrain(
                   found.get(ETCD_SINK).runsAllTasks(),
                   lastAtSource,
                   /* isFinal= */ false,
-                  isUnused,
+                  standby.hasUnusedTopic(),
                   timeout),
               standby);
       if (lastAtSource > reconciler.received()) {

@@ -3,6 +3,7 @@ package io.picsou.cli.connect;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.cli.connect.LinkRepair.Damage;
 import io.picsou.cli.connect.check.MemberCheck;
+import io.picsou.cli.connect.pair.ConnectCluster;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
 import io.picsou.cli.connect.planner.Action.Call;
@@ -18,8 +19,10 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.failover.LogSource;
 import io.picsou.rsm.etcd.internal.failover.RefusedException;
 import io.picsou.rsm.etcd.internal.failover.RepairNeededException;
+import io.picsou.rsm.etcd.internal.failover.RepairStore;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.failover.ReverseLog;
+import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Connectors;
@@ -57,6 +60,10 @@ final class ConnectorReplication implements Replication {
   private ConnectMirror link;
 
   private boolean isSwitch;
+
+  /** Whether the last observation has found a fence, so that the workers were not asked. */
+  private boolean isFenced;
+
   private boolean resumed;
 
   /** When this command last restarted tasks, or null. */
@@ -123,8 +130,16 @@ final class ConnectorReplication implements Replication {
   }
 
   @Override
+  public Connectors skipObservation() {
+    isFenced = true;
+    targetRecord = null;
+    return Connectors.UNOBSERVED;
+  }
+
+  @Override
   public Connectors observe(Step.Side reader, ClusterState source, ClusterState target)
       throws InterruptedException {
+    isFenced = false;
     ConnectMirror direction = direction(reader);
     registered.removeIf(each -> each.direction().from().equals(direction.from()));
     Set<String> ownLinks = new HashSet<>();
@@ -171,6 +186,9 @@ final class ConnectorReplication implements Replication {
       missing = isIncomplete && source.isReachable() ? findMissing(target) : null;
       return missing == null ? observed : observed.asRestorable();
     }
+    if (target.isPromoted() && target.wasFilledBy(link.id())) {
+      return observed; // The fence has ended this link, so its topics do not matter.
+    }
     readLostOffsets(sending);
     // A request for offsets can wait for a rebalance or a silent broker, and a drain needs none.
     Connectors drainable =
@@ -182,7 +200,7 @@ final class ConnectorReplication implements Replication {
             || hasNeverRun(receiving, target)
             || Planner.drains(source, target, drainable)
         ? drainable
-        : observed.withBacklog(backlog(sending, lastReceived(target), target));
+        : observed.withBacklog(backlog(sending, lastReceived(), target));
   }
 
   /**
@@ -229,19 +247,26 @@ final class ConnectorReplication implements Replication {
   }
 
   /**
-   * A link starts only after the rejoin. Until then, its offsets may be those of an earlier link.
+   * A link starts only after the standby has recorded it. Until then, its offsets may be those of
+   * an earlier link.
    */
-  private static boolean hasNeverRun(PairConnectors receiving, ClusterState target) {
+  private boolean hasNeverRun(PairConnectors receiving, ClusterState target)
+      throws InterruptedException {
+    if (!receiving.found().get(ConnectorRole.PICSOU_SOURCE).tasks().isEmpty()) {
+      return false;
+    }
     return target.hasUnfinishedRejoin()
-        && receiving.found().get(ConnectorRole.PICSOU_SOURCE).tasks().isEmpty();
+        || (target.hasOwnCheckpoint()
+            && !target.wasFilledBy(link.id())
+            && RepairStore.hasUnusedTopic(standbySite(), link.id()));
   }
 
   /** Returns the last entry in the target's topic, or 0 if it is unknown and not essential. */
-  private long lastReceived(ClusterState target) throws InterruptedException {
+  private long lastReceived() throws InterruptedException {
     try {
       return workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE);
     } catch (RsmException e) {
-      if (!allowIncomplete && target.role() != RoleRecord.Role.PROMOTING) {
+      if (!allowIncomplete) {
         throw e;
       }
       workers.say("Cannot read the offsets at %s: %s".formatted(link.to().name(), e.getMessage()));
@@ -281,6 +306,7 @@ final class ConnectorReplication implements Replication {
       return Presence.FOREIGN;
     }
     registered.add(connectors);
+    session.onObserved(connectors);
     return switch (connectors.found().size()) {
       case 0 -> Presence.NONE;
       case 1 -> Presence.ONE;
@@ -319,11 +345,10 @@ final class ConnectorReplication implements Replication {
     isSwitch = request instanceof Request.Switch;
     if (isSwitch && !steps.isEmpty()) {
       // The name depends on the old primary's side, for which clients must not wait later.
-      reverse = session.logNames().forStart(direction(Step.Side.TARGET), false);
+      reverse =
+          session.logNames().forReversal(direction(Step.Side.TARGET), /* asksWorkers= */ !isFenced);
     }
-    if (!(request instanceof Request.Replicate)) {
-      workers.keepTuningOf(link, observedLink());
-    }
+
     boolean overwrites =
         request instanceof Request.Replicate replicate
             && (replicate.trigger() == Request.Trigger.NEW_COPY
@@ -409,8 +434,7 @@ final class ConnectorReplication implements Replication {
     ConnectMirror direction = direction(reader);
     session.requireTwoClusters();
     boolean writesAlready = reader == Step.Side.SOURCE && !link.id().isEmpty();
-    List<String> others =
-        writesAlready ? List.of() : workers.otherEtcdSinks(direction, direction.to());
+    List<String> others = writesAlready ? List.of() : session.rivalSinks(direction);
     if (!others.isEmpty()) {
       throw RsmException.fatal(
           "Another connector writes to etcd of %s: %s. Delete the connectors of its link first."
@@ -427,7 +451,7 @@ final class ConnectorReplication implements Replication {
     // left.
     boolean isOptional = session.isLost(wanted.from());
     if (isOptional) {
-      session.limitRequestsTo(PairSession.OPTIONAL_TIMEOUT.multipliedBy(2));
+      session.limitRequestsTo(ConnectCluster.OPTIONAL_TIMEOUT.multipliedBy(2));
     }
     for (PairConnectors each : registered) {
       try {
@@ -474,6 +498,9 @@ final class ConnectorReplication implements Replication {
     link =
         ConnectMirror.withNewId(wanted.pair(), wanted.from(), wanted.to(), false)
             .startingAfter(baseRevision);
+    if (!continuesCopy) {
+      RepairStore.recordNewTopic(standbySite(), link.id());
+    }
     for (ConnectorRole role : PairConnectors.CREATION_ORDER) {
       workers.create(link, role);
     }
@@ -516,13 +543,12 @@ final class ConnectorReplication implements Replication {
   }
 
   private LogSource source() throws InterruptedException {
-    return new LogSource(
-        session.site(wanted, wanted.from()).etcd(), session.site(wanted, wanted.to()).sinkKeys());
+    return new LogSource(session.site(wanted, wanted.from()).etcd(), standbySite().sinkKeys());
   }
 
   @Override
   public List<RequestOp> resetCheckpointOperations(long savedRevision) throws InterruptedException {
-    return session.site(wanted, wanted.to()).resetSinkOperations(link.id(), savedRevision);
+    return standbySite().resetSinkOperations(link.id(), savedRevision);
   }
 
   @Override
@@ -540,6 +566,9 @@ final class ConnectorReplication implements Replication {
         return false;
       }
       if (missing != null) {
+        if (missing.affectsStandby()) {
+          RepairStore.recordNewTopic(standbySite(), link.id());
+        }
         missing.register(session.reconciler(link));
         missing.damage().ifPresent(damage::report);
         found = workers.find(link);
@@ -555,7 +584,7 @@ final class ConnectorReplication implements Replication {
       throws InterruptedException {
     Reconciler reconciler = session.reconciler(link);
     // After a planned switch, the checkpoint exists before the sources have any offset.
-    if (!session.site(link, link.to()).awaitsFirstEntry()) {
+    if (!standbySite().awaitsFirstEntry()) {
       LinkRepair.findLostOffsets(workers, link, found, standby.checkpoint())
           .ifPresent(damage::report);
     }
@@ -617,9 +646,13 @@ final class ConnectorReplication implements Replication {
     return update != null && !isSwitch;
   }
 
+  private Site standbySite() throws InterruptedException {
+    return session.site(wanted, wanted.to());
+  }
+
   private Standby standby(Position position, Map<ConnectorRole, RegisteredConnector> found)
       throws InterruptedException {
-    return Standby.of(position, session.drainRequests().of(link, found));
+    return Standby.of(standbySite(), link.id(), position, session.drainRequests().of(link, found));
   }
 
   @Override
@@ -627,7 +660,7 @@ final class ConnectorReplication implements Replication {
     if (resumed) {
       Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
       if (!fallBackOrRefuseFailures(found) && mayRepair()) {
-        damage.checkProgress(session.site(link, link.to()).checkpointWrittenAt(), found.values());
+        damage.checkProgress(standbySite().checkpointWrittenAt(), found.values());
       }
     }
     return resumed;
@@ -719,8 +752,8 @@ final class ConnectorReplication implements Replication {
             : lostOffsets.stream()
                 .map(SourceOffsets::sequence)
                 .reduce(drain.findEndOfSourceTopic(), Math::max);
-    boolean isUnused = session.site(wanted, wanted.to()).awaitsFirstEntry();
-    Result result = drain.finish(standby(position, drain.found()), lastAtSource, isUnused);
+
+    Result result = drain.finish(standby(position, drain.found()), lastAtSource);
     if (expectsQuiet
         && result.verdict() != Verdict.FAILED
         && !session.drainRequests().staysQuiet()) {

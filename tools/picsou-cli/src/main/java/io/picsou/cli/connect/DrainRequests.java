@@ -40,6 +40,9 @@ final class DrainRequests {
   void sendEarly(ConnectMirror direction) throws InterruptedException {
     try {
       Site standby = session.site(direction, direction.to());
+      if (standby.isFenced()) {
+        return;
+      }
       Sample before = new Sample(standby, standby.checkpointWrittenAt(), time.now());
       PairConnectors receiving = session.find(direction, direction.to());
       if (before.writtenAt() > 0 && receiving != null && receiving.found().size() == 2) {

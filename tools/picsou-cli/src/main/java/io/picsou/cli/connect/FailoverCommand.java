@@ -80,6 +80,7 @@ final class FailoverCommand implements Callable<Integer> {
     checkUsage(forward, reverse);
     try (PairSession session = options.open(pair, out, lost ? old : null, rescue.dryRun())) {
       session.use(skip.promotion());
+      session.keepTuningFrom(old);
       Request promotion = lost ? new Request.PromoteLost(allowIncomplete) : new Request.Switch();
       ConnectMirror link = session.logNames().current(forward, lost);
       if (lost && !rescue.dryRun()) {

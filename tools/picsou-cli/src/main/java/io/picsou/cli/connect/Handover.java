@@ -86,6 +86,7 @@ record Handover(
   /** Moves the four connectors, which must be stopped, and starts them. Returns the checkpoint. */
   long finish(Start start) throws InterruptedException {
     ConnectMirror link = update.link();
+    standby.recordNewTopic();
     // No offset changes before the generations differ, or after they are equal again.
     change(ConnectorRole.ETCD_SINK);
     workers.moveReplicas(
@@ -147,7 +148,8 @@ record Handover(
                 sink.runsAllTasks(),
                 lastAtSource,
                 /* isFinal= */ true,
-                /* isUnused= */ workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE) == 0,
+                /* isUnused= */ standby.hasUnusedTopic()
+                    || workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE) == 0,
                 timeout),
             standby);
     if (result.verdict() == Verdict.FAILED) {

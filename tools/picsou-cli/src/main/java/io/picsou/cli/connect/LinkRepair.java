@@ -120,6 +120,8 @@ record LinkRepair(
   long run(Map<ConnectorRole, RegisteredConnector> found, Damage damage)
       throws InterruptedException {
     ConnectMirror link = update.link();
+    // Nothing is stopped unless the primary's workers can reach their Kafka cluster.
+    workers.offsets(link, ETCD_SOURCE);
     workers.say("Repairing the link from the checkpoint of %s.".formatted(link.to().name()));
     try {
       boolean needsHandover = update.needsHandover() || damage == Damage.UNUSABLE_TOPICS;

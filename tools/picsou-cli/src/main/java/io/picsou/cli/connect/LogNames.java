@@ -58,6 +58,16 @@ final class LogNames {
    * @param replace whether a new copy is made in any case
    */
   ConnectMirror forStart(ConnectMirror given, boolean replace) throws InterruptedException {
+    return choose(given, replace, /* asksWorkers= */ true);
+  }
+
+  /** Like {@link #forStart}, for the log that a planned switch begins. */
+  ConnectMirror forReversal(ConnectMirror given, boolean asksWorkers) throws InterruptedException {
+    return choose(given, /* replace= */ false, asksWorkers);
+  }
+
+  private ConnectMirror choose(ConnectMirror given, boolean replace, boolean asksWorkers)
+      throws InterruptedException {
     Side from = given.from();
     ConnectMirror mirror = withAppliedLog(given, given.to(), from);
     LogNameStore.Applied applied = applied(mirror, from, mirror.to());
@@ -66,7 +76,7 @@ final class LogNames {
       starting = mirror.withLog(from, applied.log());
       return starting;
     }
-    String registered = registeredName(mirror);
+    String registered = asksWorkers ? registeredName(mirror) : "";
     String previous = registered.isEmpty() && applied != null ? applied.log() : registered;
     starting = previous.isEmpty() ? mirror : mirror.withLog(from, previous);
     wasFree = previous.isEmpty();

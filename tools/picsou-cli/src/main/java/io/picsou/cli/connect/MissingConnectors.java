@@ -69,6 +69,11 @@ record MissingConnectors(PairWorkers workers, ConnectMirror link, List<Connector
         : Optional.empty();
   }
 
+  /** Whether the standby's topic may have been lost with its connectors. */
+  boolean affectsStandby() {
+    return roles.stream().anyMatch(link.rolesAt(link.to())::contains);
+  }
+
   void describe() {
     roles.forEach(
         role ->

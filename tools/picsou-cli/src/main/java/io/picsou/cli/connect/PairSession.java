@@ -10,6 +10,7 @@ import io.picsou.cli.connect.planner.Goal;
 import io.picsou.cli.failover.Confirmation;
 import io.picsou.cli.process.ProgressOutput;
 import io.picsou.cli.process.Time;
+import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.cli.rest.RestSecurity;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.LeaseClient;
@@ -26,8 +27,11 @@ import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import io.picsou.runner.InvalidConfigurationException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigException;
 
@@ -35,9 +39,6 @@ import org.apache.kafka.common.config.ConfigException;
 final class PairSession implements Operator, AutoCloseable {
   /** Only a command that is killed leaves the lease of {@link #requireTwoClusters} to expire. */
   private static final Duration LEASE_TTL = Duration.ofSeconds(15);
-
-  /** The limit of a request that a promotion can do without, such as one to the lost side. */
-  static final Duration OPTIONAL_TIMEOUT = Duration.ofSeconds(10);
 
   private final Pair pair;
   private final PairWorkers workers;
@@ -51,6 +52,9 @@ final class PairSession implements Operator, AutoCloseable {
   private final DrainRequests drainRequests = new DrainRequests(this, Time.SYSTEM);
   private Promotion promotion = new Promotion(Set.of());
   private boolean mayChange;
+
+  /** The side that a failover moves the clients away from, or null. */
+  private Side oldPrimary;
 
   /**
    * Creates a session without contacting any server.
@@ -67,7 +71,7 @@ final class PairSession implements Operator, AutoCloseable {
     for (Side side : pair.sides()) {
       ConnectCluster cluster = new ConnectCluster(side, login, out);
       cluster.retryFor(timeout, !isLost(side));
-      cluster.limitTo(isLost(side) ? OPTIONAL_TIMEOUT : null);
+      cluster.limitTo(isLost(side) ? ConnectCluster.OPTIONAL_TIMEOUT : null);
       connect.put(side, cluster);
     }
     this.workers = new PairWorkers(connect, this::etcd, out);
@@ -109,6 +113,21 @@ final class PairSession implements Operator, AutoCloseable {
   /** Lets {@link #find} restore the connectors that an interrupted command has deleted. */
   void allowChanges(boolean allowed) {
     mayChange = allowed;
+  }
+
+  /**
+   * Makes the tuning of the connectors that replicate from a side binding, for a failover from that
+   * side.
+   */
+  void keepTuningFrom(Side side) {
+    oldPrimary = side;
+  }
+
+  /** Takes note of connectors that belong to the pair. */
+  void onObserved(PairConnectors connectors) {
+    if (connectors.direction().from().equals(oldPrimary)) {
+      workers.keepTuningOf(connectors.direction(), connectors.found());
+    }
   }
 
   /** Makes later executors promote with the operator's options. */
@@ -190,13 +209,37 @@ final class PairSession implements Operator, AutoCloseable {
     }
   }
 
+  /**
+   * Returns the names of other sinks that may write the same keys in a direction's target. Only a
+   * role record shows which keys a sink gets.
+   */
+  List<String> rivalSinks(ConnectMirror direction) throws InterruptedException {
+    List<String> names = new ArrayList<>();
+    for (RegisteredConnector sink : workers.otherEtcdSinks(direction, direction.to())) {
+      Site target =
+          site(direction.withLog(direction.from(), sink.setting("rsm.id")), direction.to());
+      boolean hasOtherKeys =
+          roleRecord(target)
+              .filter(record -> !record.scope().overlaps(direction.keys()))
+              .isPresent();
+      if (!hasOtherKeys || sink.setting("rsm.id").equals(direction.log())) {
+        names.add(sink.name());
+      }
+    }
+    return names;
+  }
+
+  private static Optional<RoleRecord> roleRecord(Site site) throws InterruptedException {
+    String stored =
+        site.etcd().get("reading the role record", site.recordKey(), 0).getValue().toStringUtf8();
+    return stored.isEmpty() ? Optional.empty() : Optional.of(RoleRecord.parse(stored));
+  }
+
   /** The link in the role record of a direction's target. Empty if that cannot be read. */
   Set<String> recordedLinks(ConnectMirror direction) throws InterruptedException {
     try {
       Site site = site(logNames.current(direction, true), direction.to());
-      String stored =
-          site.etcd().get("reading the role record", site.recordKey(), 0).getValue().toStringUtf8();
-      return stored.isEmpty() ? Set.of() : Set.of(RoleRecord.parse(stored).upstream().link());
+      return roleRecord(site).map(record -> Set.of(record.upstream().link())).orElse(Set.of());
     } catch (RsmException | InvalidConfigurationException | IllegalArgumentException e) {
       say("Cannot read the role record of %s: %s".formatted(direction.to().name(), e.getMessage()));
       return Set.of();

@@ -120,14 +120,14 @@ final class PairWorkers {
     return found;
   }
 
-  /** Returns the names of other connectors that write to a side's etcd cluster. */
-  List<String> otherEtcdSinks(ConnectMirror mirror, Side side) throws InterruptedException {
+  /** Returns the other connectors that write to a side's etcd cluster. */
+  List<RegisteredConnector> otherEtcdSinks(ConnectMirror mirror, Side side)
+      throws InterruptedException {
     String members = side.settings().get(EtcdConfig.ENDPOINTS);
     return workers.get(side).connectors().values().stream()
         .filter(each -> each.setting("connector.class").contains("EtcdSink"))
         .filter(each -> PairConnectors.overlap(members, each.setting(EtcdConfig.ENDPOINTS)))
-        .map(RegisteredConnector::name)
-        .filter(name -> !name.equals(mirror.name(ConnectorRole.ETCD_SINK)))
+        .filter(each -> !each.name().equals(mirror.name(ConnectorRole.ETCD_SINK)))
         .toList();
   }
 

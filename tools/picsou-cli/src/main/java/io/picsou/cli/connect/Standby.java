@@ -1,7 +1,9 @@
 package io.picsou.cli.connect;
 
 import io.picsou.rsm.etcd.internal.drain.DrainRequest;
+import io.picsou.rsm.etcd.internal.failover.RepairStore;
 import io.picsou.rsm.etcd.internal.failover.Replication;
+import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.records.DrainReport;
 import java.util.Map;
 
@@ -16,8 +18,27 @@ interface Standby {
   /** See {@link DrainRequest#reports}. */
   Map<Integer, DrainReport> reports() throws InterruptedException;
 
-  static Standby of(Replication.Position applied, DrainRequest request) {
+  /** See {@link RepairStore#recordNewTopic}. */
+  void recordNewTopic() throws InterruptedException;
+
+  /**
+   * Returns whether the sink has applied nothing since it got its topic, which may therefore not
+   * exist.
+   */
+  boolean hasUnusedTopic() throws InterruptedException;
+
+  static Standby of(Site site, String link, Replication.Position applied, DrainRequest request) {
     return new Standby() {
+      @Override
+      public void recordNewTopic() throws InterruptedException {
+        RepairStore.recordNewTopic(site, link);
+      }
+
+      @Override
+      public boolean hasUnusedTopic() throws InterruptedException {
+        return site.awaitsFirstEntry() || RepairStore.hasUnusedTopic(site, link);
+      }
+
       @Override
       public long checkpoint() throws InterruptedException {
         return applied.read();

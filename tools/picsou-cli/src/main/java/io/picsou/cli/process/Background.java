@@ -43,6 +43,11 @@ public final class Background<T> {
     }
   }
 
+  /** Returns whether the request has ended. */
+  public boolean isDone() {
+    return task.isDone();
+  }
+
   /** Interrupts the request. Its result is unavailable afterwards. */
   public void cancel() {
     task.cancel(true);

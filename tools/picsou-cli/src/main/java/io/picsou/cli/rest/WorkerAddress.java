@@ -72,4 +72,10 @@ public record WorkerAddress(URI base, String login) {
   public String toString() {
     return base.toString();
   }
+
+  /** Returns {@code HOST:PORT}, also if the URL leaves out the port. */
+  public String hostAndPort() {
+    int standard = base.getScheme().equals("https") ? 443 : 80;
+    return base.getHost() + ":" + (base.getPort() < 0 ? standard : base.getPort());
+  }
 }

@@ -33,7 +33,6 @@ class ConnectorDrainTest {
   private static final Duration FOREVER = Duration.ofDays(1);
 
   private LinkModel model;
-  private boolean isUnused;
 
   private enum Fault {
     OLD_PLUGINS,
@@ -82,7 +81,7 @@ class ConnectorDrainTest {
             workers.find(LINK, LINK.to()::equals),
             HandoverTest.TIMEOUT);
     drain.begin();
-    return drain.finish(model, 0, isUnused);
+    return drain.finish(model, 0);
   }
 
   @Test
@@ -118,7 +117,7 @@ class ConnectorDrainTest {
   @ParameterizedTest
   @CsvSource({"FAILED_SINK", "STALLED_SINK"})
   void aBrokenSinkOfAnUnusedLinkFailsTheDrain(Fault fault) throws InterruptedException {
-    isUnused = true;
+    model.recordNewTopic();
     inject(fault);
     // Only the offsets can tell a stalled sink from one without a topic.
     model.setCut(fault == Fault.FAILED_SINK);
@@ -147,6 +146,9 @@ class ConnectorDrainTest {
   @Test
   void anEmptyTopicIsUnverifiedWithoutARepair() throws InterruptedException {
     model = new LinkModel(FILE);
+    model.write();
+    model.settle();
+    model.expireReceived();
 
     assertThat(drain().verdict()).isEqualTo(Verdict.UNVERIFIED);
     assertThat(model.changes()).isZero();

@@ -18,6 +18,9 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -26,6 +29,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -168,6 +172,65 @@ class FailoverCommandIT {
         .doesNotContain("restored");
     assertThat(operator.connect(0, "failover", "b", "--lost"))
         .contains("started a-to-b-picsou-source", "started a-to-b-etcd-sink");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--lost", "--give-up=60"})
+  void aFencedPromotionDoesNotAskTheWorkers(String option) {
+    operator.stopMovingClients();
+    operator.connect(0, "start", "a", "b");
+    operator.runUntil("Fenced", "failover", "b", option);
+    List<String> events = new CopyOnWriteArrayList<>();
+    List.of("a", "b").forEach(side -> mirror.workers(side).beforeEachRequest(events::add));
+    operator.listen(events::add);
+
+    assertThat(operator.connect(0, "failover", "b", option))
+        .contains("removed a-to-b-etcd-sink", "a has all");
+
+    // The first contact is sent in the background.
+    assertThat(events.stream().takeWhile(each -> !each.contains("Clients may write")))
+        .noneMatch(each -> each.matches("\\w+ /connector.{2,}"));
+  }
+
+  @Test
+  void aNewCopyThatIsInterruptedBeforeItBeginsLeavesTheOldOnePromotable() {
+    operator.connect(0, "start", "a", "b");
+    operator.runUntil("registered a-to-b-picsou-source", "start", "a", "b", "--replace");
+    mirror.workers("a").kill();
+    a.kill(0);
+
+    assertThat(operator.connect(0, "failover", "b", "--lost")).contains("Clients may write");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"a, 6", "b, 18"})
+  void aDisasterFailoverWaitsForASlowWorker(String side, int seconds) {
+    operator.connect(0, "start", "a", "b");
+    operator.connect(0, "stop");
+    a.kill(0);
+    CompletableFuture<String> awake = new CompletableFuture<>();
+    mirror
+        .workers(side)
+        .beforeEachRequest(
+            request -> awake.completeOnTimeout(request, seconds, TimeUnit.SECONDS).join());
+
+    assertThat(operator.connect(0, "failover", "b", "--lost"))
+        .contains("started a-to-b-picsou-sink", "Clients may write");
+  }
+
+  @Test
+  void onlyASinkOfTheSameKeysPreventsASecondPair() throws Exception {
+    String sides = Files.readString(pair);
+    Files.writeString(pair, sides + "etcd.include.prefixes=/east/");
+    operator.connect(0, "start", "a", "b");
+    String renamed = sides.replaceAll("(?m)^a", "p").replaceAll("(?m)^b", "q");
+
+    Files.writeString(pair, renamed + "etcd.include.prefixes=/west/");
+    assertThat(operator.connect(0, "start", "p", "q", "--dry-run")).contains("Would");
+
+    Files.writeString(pair, renamed + "etcd.include.prefixes=/");
+    assertThat(operator.connect(1, "start", "p", "q", "--replace", "--dry-run"))
+        .contains("Another connector writes");
   }
 
   @Test

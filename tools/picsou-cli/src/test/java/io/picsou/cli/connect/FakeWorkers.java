@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * The REST interface of one side's Connect workers, as far as the commands use it. What connectors
@@ -28,6 +29,7 @@ final class FakeWorkers implements AutoCloseable {
   private final Runnable changed;
   private final int port = LocalPorts.next();
   private HttpServer server;
+  private volatile Consumer<String> listener = request -> {};
   private volatile List<?> offsets = List.of();
 
   /**
@@ -61,6 +63,13 @@ final class FakeWorkers implements AutoCloseable {
     connectors.put(name + "-backup", connectors.remove(name));
   }
 
+  /**
+   * Passes each later request to a listener before it is answered, as in {@code GET /connectors}.
+   */
+  void beforeEachRequest(Consumer<String> next) {
+    listener = next;
+  }
+
   String address() {
     return "localhost:" + port;
   }
@@ -71,6 +80,7 @@ final class FakeWorkers implements AutoCloseable {
   }
 
   private void answer(HttpExchange exchange) throws IOException {
+    listener.accept(exchange.getRequestMethod() + " " + exchange.getRequestURI());
     String[] path = exchange.getRequestURI().getPath().split("/", -1);
     JsonNode body = JSON.readTree(exchange.getRequestBody());
     String name = path.length > 2 ? path[2] : body.path("name").asText();

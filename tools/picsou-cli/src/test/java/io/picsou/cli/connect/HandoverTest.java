@@ -515,7 +515,7 @@ class HandoverTest {
       drain.begin();
       long lastAtSource = drain.findEndOfSourceTopic();
       long received = model.received();
-      assertThat(drain.finish(model, lastAtSource, /* isUnused= */ false).verdict())
+      assertThat(drain.finish(model, lastAtSource).verdict())
           .as("%s", model.output())
           .isNotEqualTo(Verdict.FAILED);
       assertThat(model.checkpoint())

@@ -95,6 +95,7 @@ final class LinkModel implements Standby {
   private long head;
   private long checkpoint;
   private long received;
+  private long newTopicAt = -1;
 
   /** Starts a link with the settings of a pair file. */
   LinkModel(Map<String, String> file) {
@@ -206,6 +207,16 @@ final class LinkModel implements Standby {
   }
 
   @Override
+  public void recordNewTopic() {
+    newTopicAt = checkpoint;
+  }
+
+  @Override
+  public boolean hasUnusedTopic() {
+    return newTopicAt == checkpoint;
+  }
+
+  @Override
   public void requestReports() {
     reports.clear();
   }
@@ -223,7 +234,9 @@ final class LinkModel implements Standby {
     read();
     deliver(head);
     apply(checkpoint + 4);
-    for (int index = 0; canReport && sinkWorks() && index < tasks(ETCD_SINK); index++) {
+    // Without a topic, no task has a partition to report on.
+    boolean answers = canReport && sinkWorks() && topics.containsKey(topic(ETCD_SINK));
+    for (int index = 0; answers && index < tasks(ETCD_SINK); index++) {
       if (reports.getOrDefault(index, DrainReport.READING).state() != DrainReport.State.END) {
         reports.put(index, report(index));
       }

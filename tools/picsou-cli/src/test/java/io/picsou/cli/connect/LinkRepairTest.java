@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.picsou.cli.connect.LinkRepair.Damage;
 import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.cli.connect.planner.Action.Verdict;
 import io.picsou.cli.connect.planner.Goal;
 import io.picsou.cli.process.FakeTime;
 import io.picsou.cli.rest.RegisteredConnector;
@@ -106,13 +107,7 @@ class LinkRepairTest {
         model.loseConnector(role);
       }
     }
-    int last = model.changes() + 1 + random.nextInt(25);
-    model.afterChange(
-        () -> {
-          if (model.changes() == last) {
-            throw new CancellationException();
-          }
-        });
+    interruptAfter(1 + random.nextInt(25));
     try {
       start();
     } catch (CancellationException e) {
@@ -133,6 +128,39 @@ class LinkRepairTest {
     assertThat(clusters.snapshots).isOne();
     model.setCut(false);
     assertFollows();
+  }
+
+  @Test
+  void theStandbyCanBeDrainedAtEveryPointOfARepairDuringACut() throws InterruptedException {
+    boolean hasFinished = false;
+    for (int changes = 1; !hasFinished; changes++) {
+      begin();
+      model.setCut(true);
+      clusters.repairedAt = -1;
+      interruptAfter(changes);
+      try {
+        start();
+        hasFinished = true;
+      } catch (CancellationException e) {
+        assertThat(model.changes()).isEqualTo(changes);
+      }
+      model.afterChange(() -> {});
+      ConnectMirror link = LinkModel.link(file);
+      PairWorkers workers = model.workers(link);
+      ConnectorDrain drain =
+          new ConnectorDrain(
+              workers,
+              model.reconciler(link),
+              link,
+              workers.find(link, link.to()::equals),
+              TIMEOUT);
+      drain.begin();
+
+      assertThat(drain.finish(model, 0).verdict())
+          .as("%s", model.output())
+          .isNotEqualTo(Verdict.FAILED);
+      assertThat(model.checkpoint()).isEqualTo(model.received());
+    }
   }
 
   @Test
@@ -276,5 +304,15 @@ class LinkRepairTest {
   private void assertFollows() {
     model.write();
     assertThat(model.settle()).as("%s", model.output()).isEqualTo(model.head());
+  }
+
+  private void interruptAfter(int changes) {
+    int last = model.changes() + changes;
+    model.afterChange(
+        () -> {
+          if (model.changes() == last) {
+            throw new CancellationException();
+          }
+        });
   }
 }

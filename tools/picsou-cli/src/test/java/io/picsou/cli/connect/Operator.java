@@ -72,6 +72,11 @@ public final class Operator {
 
   /** Runs a planned switch until it prints a text. */
   void switchUntil(String to, String text) {
+    runUntil(text, "failover", to);
+  }
+
+  /** Runs a command until it prints a text. */
+  void runUntil(String text, String command, String... more) {
     Consumer<String> before = listener;
     listener =
         before.andThen(
@@ -81,7 +86,7 @@ public final class Operator {
                 throw new Interruption();
               }
             });
-    assertThatThrownBy(() -> connect(0, "failover", to)).isInstanceOf(Interruption.class);
+    assertThatThrownBy(() -> connect(0, command, more)).isInstanceOf(Interruption.class);
   }
 
   /** Reads each line as soon as it is there. */

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.picsou.cli.process.Background;
 import io.picsou.cli.process.ProgressOutput;
+import io.picsou.cli.process.Time;
 import io.picsou.cli.rest.ConnectClient;
 import io.picsou.cli.rest.ConnectClient.Request;
 import io.picsou.cli.rest.RegisteredConnector;
@@ -17,6 +18,7 @@ import io.picsou.cli.rest.RestSecurity;
 import io.picsou.cli.rest.UnreachableException;
 import io.picsou.cli.rest.WorkerAddress;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.failover.Liveness;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,12 +27,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /** The operations on connectors that the commands need, at the Connect cluster of one side. */
 public final class ConnectCluster {
   /** Longer than the 30 s for which a worker's Kafka clients wait for a silent broker. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(35);
+
+  /** The limit of a request that a promotion can do without, such as one to the lost side. */
+  public static final Duration OPTIONAL_TIMEOUT = Duration.ofSeconds(10);
 
   /** How long a rebalance may take, as after the loss of a worker. */
   private static final Duration REBALANCE_TIMEOUT = Duration.ofMinutes(2);
@@ -265,25 +272,52 @@ public final class ConnectCluster {
   /** Contacts all listed workers, and does not wait for them. */
   public void contact(FirstContact round) {
     if (contact == null) {
-      contact = round.ask(side.addresses(), this::ping, isNeeded);
+      contact =
+          round.ask(
+              side.addresses(),
+              this::ping,
+              isNeeded,
+              isNeeded ? this::contactTimeout : lostContactTimeout());
     }
+  }
+
+  private Duration contactTimeout() {
+    return Collections.max(List.of(FirstContact.LONG_TIMEOUT, minRetryTimeout));
+  }
+
+  /**
+   * A slow worker of the lost side can still save writes, so only hosts that accept no connection
+   * are given up early.
+   */
+  private Supplier<Duration> lostContactTimeout() {
+    List<String> hosts = side.addresses().stream().map(WorkerAddress::hostAndPort).toList();
+    CompletableFuture<Boolean> accepts = Liveness.probeConnections(hosts);
+    return () -> accepts.getNow(true) ? OPTIONAL_TIMEOUT : FirstContact.LOST_TIMEOUT;
   }
 
   /** A worker lists its connectors without Kafka and without its leader. */
   private String ping(WorkerAddress worker) throws InterruptedException {
-    try {
-      clientOf(List.of(worker))
-          .retry(
-              Request.get("/connectors"),
-              FirstContact.SHORT_TIMEOUT.minusSeconds(1),
-              response -> false,
-              reason -> {});
-      return "";
-    } catch (UnreachableException e) {
-      if (e.isTemporary()) {
-        gateways.add(worker);
+    ConnectClient client = clientOf(List.of(worker));
+    Duration start = Time.SYSTEM.now();
+    while (true) {
+      Duration attempt = Time.SYSTEM.now();
+      try {
+        client.retry(
+            Request.get("/connectors"),
+            FirstContact.SHORT_TIMEOUT.minusSeconds(1),
+            response -> false,
+            reason -> {});
+        return "";
+      } catch (UnreachableException e) {
+        Duration now = Time.SYSTEM.now();
+        boolean hasTimedOut = now.minus(attempt).compareTo(REQUEST_TIMEOUT) >= 0;
+        if (e.isTemporary() && !hasTimedOut) {
+          gateways.add(worker);
+        }
+        if (!hasTimedOut || now.minus(start).compareTo(contactTimeout()) >= 0) {
+          return e.getMessage();
+        }
       }
-      return e.getMessage();
     }
   }
 

@@ -53,7 +53,12 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
     for (int i = 0; i < listed.endpoints().size(); i++) {
       members.add(new KvClient(listed.member(i), FirstContact.SHORT_TIMEOUT.dividedBy(2)));
     }
-    contact = round.ask(members, this::probe, !isLost);
+    contact =
+        round.ask(
+            members,
+            this::probe,
+            !isLost,
+            () -> isLost ? FirstContact.LOST_TIMEOUT : FirstContact.LONG_TIMEOUT);
   }
 
   /** A refusal is an answer too. The command's own requests will report it. */

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 
 /**
  * Contacts servers of one kind at both sides at once, so that those which are down cost one timeout
@@ -20,9 +21,9 @@ public final class FirstContact {
   static final Duration SHORT_TIMEOUT = Duration.ofSeconds(4);
 
   /** The same for a side that is declared lost, while clients wait for the promotion. */
-  private static final Duration LOST_TIMEOUT = Duration.ofSeconds(3);
+  static final Duration LOST_TIMEOUT = Duration.ofSeconds(3);
 
-  /** How long a cluster that the command needs may take for its first answer. */
+  /** How long a cluster that the command needs may at least take for its first answer. */
   static final Duration LONG_TIMEOUT = Duration.ofSeconds(15);
 
   private static final long STEP_MILLIS = 100;
@@ -50,8 +51,10 @@ public final class FirstContact {
    * Sends a request to each address of a cluster, and does not wait for them.
    *
    * @param isNeeded false if the operator has declared the side lost
+   * @param limit how long to wait while no address answers. It may change during the wait
    */
-  <A> Answers<A> ask(List<A> addresses, Probe<A> probe, boolean isNeeded) {
+  <A> Answers<A> ask(
+      List<A> addresses, Probe<A> probe, boolean isNeeded, Supplier<Duration> limit) {
     Duration start = Time.SYSTEM.now();
     Map<A, Background<String>> requests = new LinkedHashMap<>();
     for (A address : new LinkedHashSet<>(addresses)) {
@@ -64,7 +67,7 @@ public final class FirstContact {
                 return failure;
               }));
     }
-    return new Answers<>(requests, isNeeded);
+    return new Answers<>(requests, isNeeded, limit);
   }
 
   /**
@@ -73,15 +76,19 @@ public final class FirstContact {
    */
   private boolean isLate(Duration elapsed) {
     Duration reference = fastest.get();
-    return reference != null && elapsed.compareTo(reference.multipliedBy(2)) >= 0;
+    return elapsed.compareTo(LONG_TIMEOUT) >= 0
+        || (reference != null && elapsed.compareTo(reference.multipliedBy(2)) >= 0);
   }
 
   /** The responses of one cluster, whose addresses have the type {@code A}. */
   final class Answers<A> {
     private final Map<A, Background<String>> requests;
     private final boolean isNeeded;
+    private final Supplier<Duration> limit;
 
-    private Answers(Map<A, Background<String>> requests, boolean isNeeded) {
+    private Answers(
+        Map<A, Background<String>> requests, boolean isNeeded, Supplier<Duration> limit) {
+      this.limit = limit;
       this.requests = requests;
       this.isNeeded = isNeeded;
     }
@@ -89,12 +96,13 @@ public final class FirstContact {
     /** Returns the first address of the list that answers. It does not wait for later ones. */
     Optional<A> firstAnswering() throws InterruptedException {
       for (Duration timeout = firstTimeout(); ; timeout = timeout.plusMillis(STEP_MILLIS)) {
+        boolean isLast = haveAllEnded();
         for (A address : requests.keySet()) {
           if (failure(address, timeout).isEmpty()) {
             return Optional.of(address);
           }
         }
-        if (isOver(timeout, /* hasAnswer= */ false)) {
+        if (isLast || isOver(timeout, /* hasAnswer= */ false)) {
           return Optional.empty();
         }
       }
@@ -103,15 +111,20 @@ public final class FirstContact {
     /** Returns the addresses that have not answered, with the reasons. */
     Map<A, String> failures() throws InterruptedException {
       for (Duration timeout = firstTimeout(); ; timeout = timeout.plusMillis(STEP_MILLIS)) {
+        boolean isLast = haveAllEnded();
         Map<A, String> failures = new LinkedHashMap<>();
         for (A address : requests.keySet()) {
           failures.put(address, failure(address, timeout));
         }
         boolean hasAnswer = failures.values().removeIf(String::isEmpty);
-        if (isOver(timeout, hasAnswer)) {
+        if (isLast || isOver(timeout, hasAnswer)) {
           return failures;
         }
       }
+    }
+
+    private boolean haveAllEnded() {
+      return requests.values().stream().allMatch(Background::isDone);
     }
 
     private Duration firstTimeout() {
@@ -123,7 +136,7 @@ public final class FirstContact {
     }
 
     private boolean isOver(Duration elapsed, boolean hasAnswer) {
-      return elapsed.compareTo(LONG_TIMEOUT) >= 0 || ((hasAnswer || !isNeeded) && isLate(elapsed));
+      return isLate(elapsed) && (hasAnswer || elapsed.compareTo(limit.get()) >= 0);
     }
   }
 }

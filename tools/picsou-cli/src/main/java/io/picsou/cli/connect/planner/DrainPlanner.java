@@ -238,7 +238,7 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
       reason += ". That takes the JMX metric records-lag of the workers' consumers";
     } else if (mayLackTopic()) {
       reason +=
-          ". Its topic may not exist yet, because the link has applied nothing since the switch";
+          ". Its topic may not exist yet, because no entry has arrived since the last switch, handover or repair";
     }
     return Optional.of(unverified(reason));
   }

@@ -23,7 +23,7 @@ class FirstContactTest {
     try {
       FirstContact.Answers<String> contact =
           new FirstContact(Duration.ZERO)
-              .ask(List.of("one", "two", "up"), probe, /* isNeeded= */ false);
+              .ask(List.of("one", "two", "up"), probe, /* isNeeded= */ false, () -> Duration.ZERO);
 
       assertThat(contact.firstAnswering()).contains("up");
       assertThat(contact.failures())
@@ -37,7 +37,11 @@ class FirstContactTest {
   void keepsTheReasonOfEachFailure() throws InterruptedException {
     FirstContact.Answers<String> contact =
         new FirstContact(Duration.ZERO)
-            .ask(List.of("a", "b"), address -> "refused by " + address, /* isNeeded= */ true);
+            .ask(
+                List.of("a", "b"),
+                address -> "refused by " + address,
+                /* isNeeded= */ true,
+                () -> Duration.ofDays(1_000));
 
     assertThat(contact.firstAnswering()).isEmpty();
     assertThat(contact.failures().values()).containsExactly("refused by a", "refused by b");

@@ -4,6 +4,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
+import io.picsou.rsm.etcd.internal.planner.Connectors;
 import io.picsou.rsm.etcd.internal.planner.Observation;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
@@ -128,6 +129,11 @@ final class Attempt implements AutoCloseable {
     } else if (!lock.tryAcquire(Side.TARGET)) {
       // The promotion is complete, and the other command deals with the connectors.
       return Outcome.DONE;
+    }
+    if (observed.forward().equals(Connectors.UNOBSERVED)) {
+      for (Side side : Side.values()) {
+        replication.observe(side, observed.source(), observed.target());
+      }
     }
     replication.removeConnectors();
     return Outcome.DONE;

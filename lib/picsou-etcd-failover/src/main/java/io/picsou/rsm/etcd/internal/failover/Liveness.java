@@ -49,15 +49,19 @@ public final class Liveness {
 
   /** Returns whether any of the addresses, each {@code HOST:PORT}, accepts a connection. */
   public static boolean acceptsConnections(List<String> addresses) {
-    List<CompletableFuture<Boolean>> attempts =
-        addresses.stream()
-            .map(
-                address ->
-                    CompletableFuture.supplyAsync(
-                        () -> acceptsConnection(address),
-                        job -> new Thread(job, "probe-" + address).start()))
-            .toList();
-    return attempts.stream().anyMatch(CompletableFuture::join);
+    return probeConnections(addresses).join();
+  }
+
+  /** Like {@link #acceptsConnections}, without waiting for the result. */
+  public static CompletableFuture<Boolean> probeConnections(List<String> addresses) {
+    CompletableFuture<Boolean> any = CompletableFuture.completedFuture(false);
+    for (String address : addresses) {
+      CompletableFuture<Boolean> attempt =
+          CompletableFuture.supplyAsync(
+              () -> acceptsConnection(address), job -> new Thread(job, "probe-" + address).start());
+      any = any.thenCombine(attempt, Boolean::logicalOr);
+    }
+    return any;
   }
 
   private static boolean acceptsConnection(String address) {

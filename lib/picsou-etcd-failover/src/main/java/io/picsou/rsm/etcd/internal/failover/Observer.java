@@ -7,6 +7,7 @@ import io.picsou.rsm.etcd.internal.planner.Differences;
 import io.picsou.rsm.etcd.internal.planner.Observation;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
@@ -55,12 +56,13 @@ final class Observer {
             && to.checkpoint() != null
             && from.followsOtherThan(to)
             && liveness.isReplicatedTo(source, from.checkpoint());
+    boolean isFenced = to.role() == Role.PROMOTING && !(request instanceof Request.Replicate);
     last =
         new Observation(
             from,
             to,
-            replication.observe(Side.SOURCE, from, to),
-            replication.observe(Side.TARGET, from, to),
+            isFenced ? replication.skipObservation() : replication.observe(Side.SOURCE, from, to),
+            isFenced ? replication.skipObservation() : replication.observe(Side.TARGET, from, to),
             null,
             drained,
             upstreamIsLive,

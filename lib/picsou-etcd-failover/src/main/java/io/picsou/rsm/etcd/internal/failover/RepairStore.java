@@ -34,7 +34,7 @@ public record RepairStore(Site primary, Site standby, Operator operator, LinkId 
    * Records that the connectors are missing on purpose, so that the next start makes a new copy.
    */
   public static void recordRemoval(Site standby, String link) throws InterruptedException {
-    write(standby, value(link, REMOVED));
+    write(standby, standby.sinkKeys().repair(), value(link, REMOVED));
   }
 
   @Override
@@ -60,7 +60,22 @@ public record RepairStore(Site primary, Site standby, Operator operator, LinkId 
 
   @Override
   public void recordRepair(long checkpoint) throws InterruptedException {
-    write(standby, value(link.text(), Long.toString(checkpoint)));
+    write(standby, standby.sinkKeys().repair(), value(link.text(), Long.toString(checkpoint)));
+  }
+
+  /**
+   * Records that a link's sink is about to get a topic that only the next entry creates. Until
+   * then, it cannot report on a drain.
+   */
+  public static void recordNewTopic(Site standby, String link) throws InterruptedException {
+    write(standby, standby.sinkKeys().newTopic(), new LinkId(link).value());
+  }
+
+  /** Reads whether no sink has written the checkpoint since {@link #recordNewTopic}. */
+  public static boolean hasUnusedTopic(Site standby, String link) throws InterruptedException {
+    KeyValue stored = read(standby, standby.sinkKeys().newTopic());
+    return stored.getValue().equals(new LinkId(link).value())
+        && stored.getModRevision() > standby.checkpointWrittenAt();
   }
 
   private boolean has(String state) throws InterruptedException {
@@ -70,14 +85,15 @@ public record RepairStore(Site primary, Site standby, Operator operator, LinkId 
   /**
    * A cluster without a checkpoint is left alone: it may be empty, or another one than the link's.
    */
-  private static void write(Site standby, ByteString value) throws InterruptedException {
+  private static void write(Site standby, ByteString key, ByteString value)
+      throws InterruptedException {
     standby
         .etcd()
         .call(
             "recording the state of the link",
             TxnRequest.newBuilder()
                 .addCompare(Requests.exists(standby.checkpointKey()))
-                .addSuccess(Requests.put(standby.sinkKeys().repair(), value))
+                .addSuccess(Requests.put(key, value))
                 .build());
   }
 

@@ -102,6 +102,13 @@ public interface Replication {
     return Connectors.UNMANAGED;
   }
 
+  /**
+   * Replaces {@link #observe} for a promotion that has fenced replication. It contacts no server.
+   */
+  default Connectors skipObservation() {
+    return Connectors.UNMANAGED;
+  }
+
   /** Throws if a plan would change running replication in a way that is not safe. */
   default void checkPlan(Request request, List<Step> steps) throws InterruptedException {}
 

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.MirrorKeys;
 import io.picsou.rsm.etcd.internal.records.Scope;
@@ -95,6 +96,11 @@ public record Site(
   /** Reads the revision at which the checkpoint was last written, or 0 if there is none. */
   public long checkpointWrittenAt() throws InterruptedException {
     return etcd.get("reading the checkpoint", checkpointKey, 0).getModRevision();
+  }
+
+  /** Reads whether a promotion has replaced the checkpoint with a fence. */
+  public boolean isFenced() throws InterruptedException {
+    return Fence.isFence(etcd.get("reading the checkpoint", checkpointKey, 0).getValue());
   }
 
   ReservedKeys reserved() {

@@ -210,7 +210,7 @@ public record ClusterState(
   }
 
   /** Returns whether the data of this cluster has come through the link with the given ID. */
-  boolean wasFilledBy(String link) {
+  public boolean wasFilledBy(String link) {
     if (checkpoint != null) {
       return new LinkId(link).mayResume(checkpoint.link());
     }

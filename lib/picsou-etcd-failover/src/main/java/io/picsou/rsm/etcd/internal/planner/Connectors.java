@@ -45,9 +45,15 @@ public record Connectors(
       new Connectors(
           Presence.UNMANAGED, Presence.UNMANAGED, "", 0, false, Backlog.UNKNOWN, "", false);
 
+  /** The observation of a promotion after its fence, which must not wait for any worker. */
+  public static final Connectors UNOBSERVED =
+      new Connectors(
+          Presence.UNOBSERVED, Presence.UNOBSERVED, "", 0, false, Backlog.UNKNOWN, "", false);
+
   /** Which of one side's two connectors are registered. */
   public enum Presence {
     UNMANAGED,
+    UNOBSERVED,
     UNREACHABLE,
     /** Their names are taken by another pair, or another connector writes to the cluster. */
     FOREIGN,

@@ -200,7 +200,7 @@ final class PromotionPlanner {
           List.of(
               new Step.Confirm(), new Step.WriteRecord(Side.TARGET, primary, /* fence= */ false)));
     }
-    if (!steps.isEmpty() && connectors.exist()) {
+    if (!steps.isEmpty() && (connectors.exist() || connectors.equals(Connectors.UNOBSERVED))) {
       steps.add(new Step.RemoveConnectors());
     }
     return Plan.of(steps);

@@ -143,6 +143,13 @@ public record SinkKeys(String prefix, String log) {
   }
 
   /**
+   * Returns the key that a command writes before it gives the sink a topic that may not exist yet.
+   */
+  public ByteString newTopic() {
+    return key("topic/");
+  }
+
+  /**
    * Returns the key that holds the time at which the snapshot interval began, in the source
    * cluster.
    */
