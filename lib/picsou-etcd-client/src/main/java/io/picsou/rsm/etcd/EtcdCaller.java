@@ -20,8 +20,8 @@ public interface EtcdCaller {
   TxnResponse call(String what, TxnRequest request) throws InterruptedException;
 
   /**
-   * Reads keys. Never read inside a transaction instead: etcd 3.5.0 to 3.5.6 crash when such a read
-   * is cancelled.
+   * Reads keys. Never use a read-only transaction instead: etcd 3.5.0 to 3.5.6 crash when such a
+   * read is cancelled.
    */
   RangeResponse range(String what, RangeRequest request) throws InterruptedException;
 

@@ -292,6 +292,11 @@ final class PairSession implements Operator, AutoCloseable {
   }
 
   @Override
+  public void onProgress(String activity, long done, long total) {
+    out.onProgress(activity, done, total);
+  }
+
+  @Override
   public boolean confirm(String question) {
     return out.whileMuted(() -> Confirmation.ask(question));
   }

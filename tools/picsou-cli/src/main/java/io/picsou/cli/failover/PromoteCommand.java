@@ -1,6 +1,7 @@
 package io.picsou.cli.failover;
 
 import com.google.protobuf.ByteString;
+import io.picsou.cli.process.ProgressOutput;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.failover.Executor;
@@ -13,7 +14,6 @@ import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.promotion.Promotion;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import io.picsou.runner.InvalidConfigurationException;
-import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -113,6 +113,8 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
   @Mixin private EtcdLogin.Target targetLogin;
   @Spec private CommandSpec spec;
 
+  private ProgressOutput out;
+
   @Override
   public Integer call() throws InterruptedException {
     boolean planned = mode.source != null;
@@ -122,8 +124,10 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
     EtcdLogin login = !planned && !targetLogin.isGiven() ? sourceLogin : targetLogin;
     MirrorEnd to = connect(login, "STANDBY", standby);
     MirrorEnd from = planned ? connect(sourceLogin, "--source", mode.source) : null;
-    try (KvClient target = new KvClient(to.config(), ETCD_TIMEOUT);
+    try (ProgressOutput output = ProgressOutput.start(spec.commandLine().getOut());
+        KvClient target = new KvClient(to.config(), ETCD_TIMEOUT);
         KvClient source = planned ? new KvClient(from.config(), ETCD_TIMEOUT) : null) {
+      out = output;
       Standbys standbys = new Standbys(standby, target, to.config(), to.addresses());
       List<Site> ranges = standbys.select(prefixes, logs);
       List<Executor> executors = new ArrayList<>();
@@ -183,9 +187,17 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
 
   @Override
   public void say(String line) {
-    PrintWriter out = spec.commandLine().getOut();
-    out.println(line);
-    out.flush();
+    out.say(line);
+  }
+
+  @Override
+  public void beginStep(String step) {
+    out.beginStep(step);
+  }
+
+  @Override
+  public void onProgress(String activity, long done, long total) {
+    out.onProgress(activity, done, total);
   }
 
   @Override
@@ -208,6 +220,6 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
 
   @Override
   public boolean confirm(String question) {
-    return Confirmation.ask(question);
+    return out.whileMuted(() -> Confirmation.ask(question));
   }
 }

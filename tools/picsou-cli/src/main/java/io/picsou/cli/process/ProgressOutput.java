@@ -1,5 +1,6 @@
 package io.picsou.cli.process;
 
+import io.picsou.rsm.etcd.internal.scan.ProgressListener;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /** Prints the lines of a command, and fills each pause with what it is waiting for. Thread-safe. */
-public final class ProgressOutput implements AutoCloseable {
+public final class ProgressOutput implements ProgressListener, AutoCloseable {
   /** With the timer's period, this keeps each pause below five seconds. */
   private static final Duration MAX_SILENCE = Duration.ofSeconds(4);
 
@@ -27,6 +28,11 @@ public final class ProgressOutput implements AutoCloseable {
   private String step = "check the clusters";
   private Duration printedAt;
   private boolean isMuted;
+
+  /** The unfinished activity within the step, or null. */
+  private String activity;
+
+  private long percent;
 
   /** One wait, which lasts until it is closed. */
   public final class Waiting implements AutoCloseable {
@@ -89,6 +95,13 @@ public final class ProgressOutput implements AutoCloseable {
   /** Names the work that follows, as an infinitive without "to". */
   public synchronized void beginStep(String next) {
     step = next;
+    activity = null;
+  }
+
+  @Override
+  public synchronized void onProgress(String current, long done, long total) {
+    activity = done < total ? current : null;
+    percent = 100 * done / Math.max(1, total);
   }
 
   /** Begins a wait within the current step. */
@@ -115,7 +128,7 @@ public final class ProgressOutput implements AutoCloseable {
 
   synchronized void tick() {
     if (!isMuted && time.now().minus(printedAt).compareTo(MAX_SILENCE) >= 0) {
-      String text = "current step: " + step;
+      String text = activity == null ? "current step: " + step : activity + ": " + percent + "%";
       for (Waiting each : subjects) {
         text = each.subject == null ? text : "waiting for " + each.subject;
       }

@@ -22,6 +22,7 @@ import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.scan.ProgressListener;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -61,7 +62,7 @@ final class MirrorRoles implements Replication {
     RescueFile rescue = new RescueFile(options.rescueDirectory());
     // A mirror's plans have no step that waits.
     this.executor = new Executor(from, to, this, context::log, rescue, Duration.ZERO);
-    this.verifier = new CopyVerifier(from, to);
+    this.verifier = new CopyVerifier(from, to, ProgressListener.NONE);
   }
 
   static Site site(MirrorEnd end, ClusterClient cluster, ByteString prefix) {
@@ -103,7 +104,11 @@ final class MirrorRoles implements Replication {
 
   /** Whether the target equals the source at the given revision or a later one. */
   CopyVerifier.Result verify(long sourceRevision) throws InterruptedException {
-    return verifier.verify(sourceRevision);
+    CopyVerifier.Result result = verifier.verify(sourceRevision);
+    if (result.status() == CopyVerifier.Status.EQUAL) {
+      verifier.recordFloor();
+    }
+    return result;
   }
 
   @Override

@@ -235,6 +235,12 @@ public final class EtcdErrors {
   }
 
   /** Returns the advice for an error with a leading semicolon, or an empty string. */
+  /** Returns whether this client has rejected a response because of its size. */
+  static boolean isResponseTooLarge(Status status) {
+    return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
+        && contains(status, "exceeds maximum size");
+  }
+
   private static String advice(Status status) {
     return ADVICE.stream()
         .filter(advice -> contains(status, advice.words()))

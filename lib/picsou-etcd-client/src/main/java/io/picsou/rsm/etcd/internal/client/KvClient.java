@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.BiFunction;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -58,6 +59,9 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
 
   /** The request that has no final result yet, or null. */
   private Object pendingRequest;
+
+  /** The limit with which the pending read was last sent. */
+  private long pageLimit;
 
   private boolean repeated;
   private ListenableFuture<?> pendingResponse;
@@ -92,9 +96,20 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
     return call(what, request, member -> member.kvAsync(request.getSerializedSize()).txn(request));
   }
 
+  /** Reads keys. If a page is too large for this client, the retries have a lower limit. */
   @Override
   public RangeResponse range(String what, RangeRequest request) throws InterruptedException {
-    return call(what, request, member -> member.kvAsync(responseAllowanceBytes).range(request));
+    return call(
+        what, request, member -> member.kvAsync(responseAllowanceBytes).range(shrunk(request)));
+  }
+
+  private RangeRequest shrunk(RangeRequest request) {
+    if (!repeated) {
+      pageLimit = request.getLimit();
+    } else if (pageLimit > 1 && lastFailure != null && EtcdErrors.isResponseTooLarge(lastFailure)) {
+      pageLimit = Math.max(1, pageLimit / 4);
+    }
+    return request.toBuilder().setLimit(pageLimit).build();
   }
 
   /**
@@ -113,6 +128,21 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
       throws InterruptedException {
     return callAll(
         what, requests, (member, each) -> member.kvAsync(each.getSerializedSize()).txn(each));
+  }
+
+  /**
+   * Like {@link #calls}, for transactions that return keys. The response is null if it is too large
+   * for this client.
+   */
+  public List<TxnResponse> callsUnlessTooLarge(String what, List<TxnRequest> requests)
+      throws InterruptedException {
+    return callAll(
+        what,
+        requests,
+        (member, each) ->
+            nullIf(
+                EtcdErrors::isResponseTooLarge,
+                member.kvAsync(each.getSerializedSize() + responseAllowanceBytes).txn(each)));
   }
 
   /** Returns the status of the current member. */
@@ -142,11 +172,16 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
 
   private ListenableFuture<RangeResponse> rangeUnlessCompacted(
       EtcdMember member, RangeRequest request) {
+    return nullIf(EtcdErrors::isLost, member.kvAsync(responseAllowanceBytes).range(request));
+  }
+
+  private static <T> ListenableFuture<T> nullIf(
+      Predicate<Status> isExpected, ListenableFuture<T> response) {
     return Futures.catching(
-        member.kvAsync(responseAllowanceBytes).range(request),
+        response,
         StatusRuntimeException.class,
         failure -> {
-          if (EtcdErrors.isLost(failure.getStatus())) {
+          if (isExpected.test(failure.getStatus())) {
             return null;
           }
           throw failure;

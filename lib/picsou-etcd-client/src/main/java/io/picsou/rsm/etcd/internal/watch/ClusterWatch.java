@@ -1,11 +1,17 @@
 package io.picsou.rsm.etcd.internal.watch;
 
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.LastRevision;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.RevisionWatch;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.internal.Backoff;
 import java.time.Duration;
 import java.util.List;
@@ -46,6 +52,18 @@ public final class ClusterWatch implements RevisionWatch {
             .map(each -> new MemberWatch(config, new EtcdMember(config, each, true), clusterId))
             .toList();
     this.backoff = EtcdMember.backoff(config);
+  }
+
+  /** Returns whether the user of a client may watch all keys. */
+  public static boolean isAllowed(EtcdCaller etcd) throws InterruptedException {
+    // etcd checks the permission first, and then rejects the future revision.
+    RangeRequest probe =
+        KeyInterval.ofPrefix(ByteString.EMPTY).request().setRevision(Long.MAX_VALUE).build();
+    try {
+      return Requests.ifAllowed(() -> etcd.range("checking the permissions", probe)) != null;
+    } catch (HistoryUnavailableException e) {
+      return true;
+    }
   }
 
   @Override

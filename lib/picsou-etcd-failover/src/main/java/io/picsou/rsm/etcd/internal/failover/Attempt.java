@@ -157,7 +157,8 @@ final class Attempt implements AutoCloseable {
     return Outcome.DONE;
   }
 
-  private interface Wait {
+  /** Work that can take long. */
+  interface Wait {
     void run() throws InterruptedException;
   }
 

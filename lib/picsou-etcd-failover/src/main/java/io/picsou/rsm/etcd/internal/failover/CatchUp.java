@@ -5,14 +5,14 @@ import static io.picsou.rsm.etcd.internal.failover.Replication.QUIET_PERIOD;
 import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Result;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Status;
+import io.picsou.rsm.etcd.internal.failover.LiveComparison.Result;
 import io.picsou.rsm.etcd.internal.history.Heartbeats;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
-import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -32,8 +32,10 @@ final class CatchUp {
   private final Duration timeout;
   private final RoleStore targetStore;
 
-  /** This is null if the command does not name the source. */
+  /** Both are null if the command does not name the source. */
   private final CopyVerifier verifier;
+
+  private final LiveComparison live;
 
   /** The comparison that has ended {@link #awaitLastWrites}, or null. */
   private Result lastWrites;
@@ -73,7 +75,8 @@ final class CatchUp {
     this.operator = operator;
     this.timeout = timeout;
     this.targetStore = new RoleStore(target);
-    this.verifier = source == null ? null : new CopyVerifier(source, target);
+    this.verifier = source == null ? null : new CopyVerifier(source, target, operator);
+    this.live = source == null ? null : new LiveComparison(source, target, operator);
   }
 
   /** Waits until the target has everything that the source has now. Clients may keep writing. */
@@ -98,10 +101,11 @@ final class CatchUp {
               || checkpoint.revision() >= goal
               || checkpoint.revision() == 0)) {
         compared.reset();
-        Result result = verifier.verify(goal);
+        CopyVerifier.Result result = verifier.verify(goal);
         pause = compared.elapsed().multipliedBy(5);
         if (result.status() == Status.EQUAL) {
           replication.requireRunning();
+          verifier.recordFloor();
           operator.say(
               String.format(
                   Locale.ROOT,
@@ -171,7 +175,7 @@ final class CatchUp {
     }
   }
 
-  private void failIfCorrupt(Result result) {
+  private void failIfCorrupt(CopyVerifier.Result result) {
     if (result.status() == Status.CORRUPT) {
       throw RsmException.fatal(
           ("%s is not a true copy of %s: it differs in %s. To save these keys to a rescue file and"
@@ -180,7 +184,7 @@ final class CatchUp {
               .formatted(
                   target.name(),
                   source.name(),
-                  examples(result),
+                  examples(result.differences()),
                   operator.replicateCommand(source, target),
                   operator.promoteLostCommand(target)));
     }
@@ -190,24 +194,21 @@ final class CatchUp {
    * Reads the keys before clients stop. It does so only once, because they may have stopped by the
    * time a request is planned again.
    *
-   * @param promotion reads them for the promotion, and returns false if that is of no use
+   * @param promotion reads them for the promotion
    */
-  void readAhead(Requests.Call<Boolean> promotion) throws InterruptedException {
+  void readAhead(Attempt.Wait promotion) throws InterruptedException {
     if (hasReadAhead) {
       return;
     }
     hasReadAhead = true;
     awaitSnapshot();
-    boolean isIndexed = true;
-    // The second pass reads what has changed during the first one.
-    for (int pass = 0; pass < 2; pass++) {
-      isIndexed &= verifier.readAhead();
-      isIndexed &= promotion.send();
-    }
-    if (!isIndexed) {
+    promotion.run();
+    if (!live.prepare()) {
       operator.say(
-          "Clients will wait while all keys are read again. To avoid that, use etcd users who may read all keys, and set -Xmx in PICSOU_OPTS to 1.5 GB for each million keys.");
+          "Clients will wait while all keys are read again. To avoid that, use etcd users who may read all keys, and let the standby catch up first. If very many keys change, raise -Xmx in PICSOU_OPTS.");
     }
+    // This reads what has changed during the comparison.
+    promotion.run();
   }
 
   /** Waits until clients have stopped writing to the source, and the target equals it. */
@@ -219,7 +220,7 @@ final class CatchUp {
     long smallestLag = Long.MAX_VALUE;
     long lastStep = 0;
     while (true) {
-      Result now = verifier.compareNow();
+      Result now = live.compare();
       boolean equal = now.status() == Status.EQUAL && !isFinishingSteps();
       if (equal && hasSameWrites(lastWrites, now)) {
         return;
@@ -249,7 +250,8 @@ final class CatchUp {
         } else if (report.exceeds(REPORT_INTERVAL)) {
           report.reset();
           failIfCorrupt(verifier.verify(now.sourceRevision()));
-          operator.say("  %s still differs in %s".formatted(target.name(), examples(now)));
+          operator.say(
+              "  %s still differs in %s".formatted(target.name(), examples(now.differences())));
         }
       }
       if (progress.exceeds(timeout.plus(QUIET_PERIOD)) && !(equal && (isQuiet || isFirst))) {
@@ -265,17 +267,12 @@ final class CatchUp {
     return checkpoint != null && checkpoint.isIncomplete() && replication.checkRunning();
   }
 
-  /**
-   * Returns whether no client has written between two comparisons. A put raises the last write, and
-   * a deletion lowers the number of keys. Deletions of leased keys do not count, because leases
-   * keep expiring after the clients have stopped.
-   */
+  /** Returns whether no client has written between two comparisons. */
   private static boolean hasSameWrites(Result before, Result now) {
     return before != null
         && before.hasAllWrites()
         && now.hasAllWrites()
-        && before.keysWithoutLease() == now.keysWithoutLease()
-        && before.lastWrite() >= now.lastWrite();
+        && before.writes() == now.writes();
   }
 
   private RsmException missingWritesError(Result result, String reason) {
@@ -286,14 +283,15 @@ final class CatchUp {
             .formatted(
                 target.name(),
                 source.name(),
-                result.differences().isEmpty() ? "" : ", such as " + examples(result),
+                result.differences().isEmpty() ? "" : ", such as " + examples(result.differences()),
                 reason,
                 operator.promoteLostCommand(target)));
   }
 
   /** Fails if the source has accepted a write that the fenced target lacks. */
   void verifySource() throws InterruptedException {
-    Result result = verifier.compareNow();
+    Result result = live.compare();
+    release();
     if (!result.hasAllWrites()) {
       throw RsmException.fatal(
           ("%s has changed since replication to %s was fenced: they differ in %s. Stop the clients"
@@ -302,14 +300,20 @@ final class CatchUp {
               .formatted(
                   source.name(),
                   target.name(),
-                  examples(result),
+                  examples(result.differences()),
                   operator.promoteLostCommand(target)));
     }
   }
 
-  private static String examples(Result result) {
-    String noun = result.differences().size() == 1 ? "key " : "keys ";
-    return noun + String.join(", ", result.differences());
+  /** Ends the watches of a planned switch. */
+  void release() {
+    if (live != null) {
+      live.close();
+    }
+  }
+
+  private static String examples(List<String> keys) {
+    return (keys.size() == 1 ? "key " : "keys ") + String.join(", ", keys);
   }
 
   /**

@@ -81,6 +81,11 @@ public final class Executor {
     return observer.last().target().checkpoint();
   }
 
+  /** Ends the watches that a planned switch keeps from one run to the next. */
+  void release() {
+    context.catchUp().release();
+  }
+
   /** Prints what the operator must know before a promotion from the last observation. */
   void warnBeforePromotion(Request request) {
     explanations.warning(request, observer.last()).ifPresent(context.operator()::say);

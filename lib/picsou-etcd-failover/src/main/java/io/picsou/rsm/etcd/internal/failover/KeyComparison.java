@@ -1,6 +1,5 @@
 package io.picsou.rsm.etcd.internal.failover;
 
-import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
@@ -8,11 +7,15 @@ import io.picsou.rsm.etcd.internal.planner.Baseline;
 import io.picsou.rsm.etcd.internal.planner.Baseline.Verdict;
 import io.picsou.rsm.etcd.internal.planner.Deletions;
 import io.picsou.rsm.etcd.internal.planner.Differences;
-import io.picsou.rsm.etcd.internal.promotion.KeyIndex;
+import io.picsou.rsm.etcd.internal.scan.KeyCount;
 import io.picsou.rsm.etcd.internal.scan.MergeCursor;
+import io.picsou.rsm.etcd.internal.scan.ProgressListener;
+import io.picsou.rsm.etcd.internal.scan.ResumingComparison;
+import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.Page;
+import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -31,6 +34,8 @@ final class KeyComparison {
   private final Site other;
   private final KeyPages primaryPages;
   private final KeyPages otherPages;
+  private final ReservedKeys primaryReserved;
+  private final ReservedKeys otherReserved;
 
   /** Receives the keys that must be saved. */
   interface Saver {
@@ -47,6 +52,8 @@ final class KeyComparison {
     this.other = other;
     this.primaryPages = pages(primary);
     this.otherPages = pages(other);
+    this.primaryReserved = primary.reserved();
+    this.otherReserved = other.reserved();
   }
 
   private static KeyPages pages(Site site) {
@@ -65,18 +72,24 @@ final class KeyComparison {
         reader(other, otherPages, otherRevision, /* keysOnly= */ false));
   }
 
-  /** Returns an empty index of the replicated keys of either site, with their {@link #digest}s. */
-  KeyIndex newIndex(Site site) {
-    return new KeyIndex(
-        site.config(),
-        site.replicatedKeys(),
-        site.root().size(),
-        this::isReplicated,
-        (key, value) -> digest(value));
+  /** Begins a comparison of all keys that outlasts compactions. */
+  ResumingComparison resuming(ProgressListener progress) throws InterruptedException {
+    return new ResumingComparison(
+        keys(primary, primaryPages),
+        keys(other, otherPages),
+        KeyCount.of(primary.etcd(), primary.replicatedKeys(), CURRENT_REVISION),
+        progress);
   }
 
-  static ByteString digest(ByteString value) {
-    return ByteString.copyFrom(Hashing.sha256().hashBytes(value.toByteArray()).asBytes());
+  private ResumingComparison.Keys keys(Site site, KeyPages pages) {
+    return (revision, from) ->
+        pages.at(
+            revision,
+            site.replicatedKeys()
+                .within(new KeyInterval(site.root().concat(from), ByteString.EMPTY)),
+            /* keysOnly= */ false,
+            site.root().size(),
+            this::isReplicated);
   }
 
   private Page.Reader reader(Site site, KeyPages pages, long revision, boolean keysOnly) {
@@ -84,9 +97,9 @@ final class KeyComparison {
         revision, site.replicatedKeys(), keysOnly, site.root().size(), this::isReplicated);
   }
 
-  private boolean isReplicated(ByteString suffix) {
-    return !primary.reserved().contains(primary.root().concat(suffix))
-        && !other.reserved().contains(other.root().concat(suffix));
+  boolean isReplicated(ByteString suffix) {
+    return !primaryReserved.contains(primary.root().concat(suffix))
+        && !otherReserved.contains(other.root().concat(suffix));
   }
 
   /**

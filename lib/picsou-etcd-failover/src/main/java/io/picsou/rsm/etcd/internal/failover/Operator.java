@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.promotion.Promotion;
 import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.rsm.etcd.internal.scan.ProgressListener;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -11,7 +12,7 @@ import java.util.stream.Collectors;
  * The interface to the person who runs a command. It prints progress, asks for confirmation, and
  * builds the command lines that messages recommend.
  */
-public interface Operator {
+public interface Operator extends ProgressListener {
   /** Prints one line. */
   void say(String line);
 
@@ -21,6 +22,9 @@ public interface Operator {
    * @param step an infinitive without "to", such as "check the clusters"
    */
   default void beginStep(String step) {}
+
+  @Override
+  default void onProgress(String activity, long done, long total) {}
 
   /** Asks for confirmation. Without a terminal the answer is yes. */
   default boolean confirm(String question) {

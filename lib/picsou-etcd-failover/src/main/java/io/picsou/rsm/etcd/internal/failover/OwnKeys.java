@@ -47,6 +47,16 @@ final class OwnKeys {
         .or(key -> key.created() > listedUpTo && key.created() != lastWrite);
   }
 
+  /** Returns whether the sink has found keys of other clients. */
+  static boolean areListed(Site standby, ByteString checkpointKey) throws InterruptedException {
+    if (LeaseKeys.isMirror(checkpointKey)) {
+      return false;
+    }
+    String list =
+        get(standby, standby.sinkKeys(checkpointKey).foreignKeys()).getValue().toStringUtf8();
+    return !list.isEmpty() && !list.equals(new ForeignKeySet().toString());
+  }
+
   private static KeyValue get(Site site, ByteString key) throws InterruptedException {
     return site.etcd().get("reading " + KeyText.of(key), key, 0);
   }

@@ -26,7 +26,7 @@ final class PromotionCheck {
   private final Operator operator;
   private final Promotion promotion;
 
-  /** The checkpoint that has passed the check, which is slow because it reads all leased keys. */
+  /** The checkpoint that has passed the check. */
   private long checkedPosition = UNCHECKED;
 
   PromotionCheck(Site target, Observer observer, Operator operator) {
@@ -34,6 +34,7 @@ final class PromotionCheck {
     this.observer = observer;
     this.operator = operator;
     this.promotion = operator.promotion();
+    promotion.reportTo(operator);
   }
 
   Promotion promotion() {
@@ -53,9 +54,8 @@ final class PromotionCheck {
   }
 
   /** See {@link Promotion#readAhead}. */
-  boolean readAhead(Request request, ClusterState state) throws InterruptedException {
-    return promotion.readAhead(
-        target.etcd(), standby(request, state), RoleStore.header(target).getRevision());
+  void readAhead(Request request, ClusterState state) throws InterruptedException {
+    promotion.readAhead(standby(request, state));
   }
 
   /** Prints how ready the target is, for a dry run. It then fails if {@link #check} would. */
@@ -98,6 +98,8 @@ final class PromotionCheck {
         revision,
         planned ? RoleStore.header(observer.reachableSource()).getRevision() : 0,
         planned ? 0 : Math.max(revision, observed.highestSourceRevision()),
+        // Only a scan can tell the standby's own keys from the others.
+        OwnKeys.areListed(target, checkpointKey) ? 0 : target.floor().read(target.etcd()),
         OwnKeys.read(target, checkpointKey));
   }
 

@@ -55,6 +55,14 @@ public final class Promotions {
    *     already
    */
   public List<Executor> run(Request request) throws InterruptedException {
+    try {
+      return promoteAll(request);
+    } finally {
+      ranges.forEach(Executor::release);
+    }
+  }
+
+  private List<Executor> promoteAll(Request request) throws InterruptedException {
     if (ranges.size() > 1) {
       fenceAll(request);
     }

@@ -13,12 +13,14 @@ import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.scan.MergeCursor;
+import io.picsou.rsm.etcd.internal.scan.ResumingComparison;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.keys.Page;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Makes the old primary of a planned switch a standby, without a new copy. It can be promoted in
@@ -94,31 +96,39 @@ final class Rejoiner {
         .allMatch(each -> each.key().equals(target.checkpointKey()))) {
       return null;
     }
-    MergeCursor keys =
-        new KeyComparison(source, target).at(start.revision(), contents.state().revision());
     List<LeaseDetacher.Key> leased = new ArrayList<>();
-    long heapBytes = 0;
-    while (keys.advance()) {
-      Page.Item there = keys.sourceItem();
-      Page.Item here = keys.targetItem();
-      boolean expiredHere = here == null && there.leased();
-      boolean expiredThere = there == null && here.leased() && here.revision() <= branch.revision();
-      if (!keys.same() && !expiredHere && !expiredThere) {
-        return null;
-      }
-      if (!keys.same() || here.leased() || there.leased()) {
-        heapBytes += KEY_BYTES + keys.suffix().size() + (there == null ? 0 : there.value().size());
-        if (heapBytes > MAX_HEAP_BYTES) {
-          return null;
-        }
-        leased.add(
-            new LeaseDetacher.Key(
-                target.root().concat(keys.suffix()),
-                keys.sourceValue(),
-                start.hasLeases() ? KeyLease.of(there) : KeyLease.NONE));
-      }
+    AtomicLong heapBytes = new AtomicLong();
+    ResumingComparison.Visitor visitor =
+        keys -> {
+          Page.Item there = keys.sourceItem();
+          Page.Item here = keys.targetItem();
+          boolean expiredHere = here == null && there.leased();
+          boolean expiredThere =
+              there == null && here.leased() && here.revision() <= branch.revision();
+          if (!keys.same() && !expiredHere && !expiredThere) {
+            return false;
+          }
+          if (!keys.same() || here.leased() || there.leased()) {
+            heapBytes.addAndGet(
+                (long) KEY_BYTES
+                    + keys.suffix().size()
+                    + (there == null ? 0 : there.value().size()));
+            leased.add(
+                new LeaseDetacher.Key(
+                    target.root().concat(keys.suffix()),
+                    keys.sourceValue(),
+                    start.hasLeases() ? KeyLease.of(there) : KeyLease.NONE));
+          }
+          return heapBytes.get() <= MAX_HEAP_BYTES;
+        };
+    ResumingComparison comparison = new KeyComparison(source, target).resuming(seeder.operator());
+    ResumingComparison.End end =
+        comparison.run(start.revision(), contents.state().revision(), visitor);
+    if (end == ResumingComparison.End.COMPACTED) {
+      // The rejoin looks for writes to the target since the first of these revisions.
+      end = comparison.run(start.revision(), ResumingComparison.CURRENT_REVISION, visitor);
     }
-    return new Proof(start, contents, leased);
+    return end == ResumingComparison.End.FINISHED ? new Proof(start, contents, leased) : null;
   }
 
   /** Runs a {@link Step.Rejoin} with the last proof. */

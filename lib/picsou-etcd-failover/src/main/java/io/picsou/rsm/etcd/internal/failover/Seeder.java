@@ -16,6 +16,7 @@ import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.scan.KeyCount;
 import io.picsou.rsm.etcd.keys.Page;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -53,6 +54,9 @@ record Seeder(
     saveOverwrittenKeys(
         step, advanceBaseline(step.baseline(), observed, checkpoint), savedRevision);
 
+    if (KeyCount.of(target.etcd(), target.replicatedKeys(), 0) == 0) {
+      target.recordFloor(savedRevision, RoleStore.header(source).getRevision());
+    }
     RoleRecord record = step.record();
     if (createdLink != null) {
       record =

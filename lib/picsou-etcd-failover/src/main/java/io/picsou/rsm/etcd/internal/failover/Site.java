@@ -7,6 +7,7 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.MirrorKeys;
+import io.picsou.rsm.etcd.internal.records.RevisionFloor;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
@@ -115,6 +116,20 @@ public record Site(
   /** Returns the key that records up to which revision foreign writes were looked for. */
   ByteString scannedKey() {
     return isMirror() ? new MirrorKeys(root).scanned() : sinkKeys().scanned();
+  }
+
+  RevisionFloor floor() {
+    return new RevisionFloor(
+        isMirror() ? new MirrorKeys(root).floor() : sinkKeys().floor(), replicatedKeys());
+  }
+
+  /** Records a {@link RevisionFloor} if it is the first one above the revision of the source. */
+  void recordFloor(long floor, long sourceRevision) throws InterruptedException {
+    if (floor > sourceRevision && floor().read(etcd) <= sourceRevision) {
+      Requests.ifAllowed(
+          () ->
+              etcd.call("recording the revision floor", Requests.txn(List.of(floor().put(floor)))));
+    }
   }
 
   /** Reads whether the cluster has rejoined after a switch, and its sink has not written since. */

@@ -7,13 +7,15 @@ import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Refusal;
 import io.picsou.rsm.etcd.internal.records.Scope;
-import io.picsou.rsm.etcd.internal.scan.MergeCursor;
+import io.picsou.rsm.etcd.internal.scan.ResumingComparison;
 import io.picsou.rsm.etcd.internal.timeline.AppliedHistory;
 import io.picsou.rsm.etcd.internal.timeline.TimelineStore;
 import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.Page;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -89,17 +91,12 @@ public record StandbyHistory(Site primary, Site standby, Operator operator) {
     if (verdict == TimelineStore.Verdict.CONTINUES || !comparesKeys || !isComparable) {
       return Optional.empty();
     }
-    Optional<ByteString> key;
-    try {
-      key = findContradiction(state, scope, revision, /* readsAtCheckpoint= */ true);
-    } catch (HistoryUnavailableException e) {
-      key = findContradiction(state, scope, revision, /* readsAtCheckpoint= */ false);
-    }
-    return key.map(
-        each ->
-            explain(
-                "%s is not a true copy of %s: it differs in key %s. Either %2$s has lost writes, or a client has changed %1$s"
-                    .formatted(standby.name(), primary.name(), KeyText.of(each))));
+    return findContradiction(state, scope, revision)
+        .map(
+            each ->
+                explain(
+                    "%s is not a true copy of %s: it differs in key %s. Either %2$s has lost writes, or a client has changed %1$s"
+                        .formatted(standby.name(), primary.name(), KeyText.of(each))));
   }
 
   private TimelineStore.Verdict judge(AppliedHistory history, Checkpoint checkpoint, Scope scope)
@@ -110,38 +107,56 @@ public record StandbyHistory(Site primary, Site standby, Operator operator) {
     if (history.diverged()) {
       return TimelineStore.Verdict.DIVERGED;
     }
-    return new TimelineStore(primary.etcd(), standby.sinkKeys(), scope.keys())
-        .judge(
-            history,
-            checkpoint.position(),
-            () -> new ClusterWatch(primary.config().withFastFailover(), null),
-            REPLAY_TIMEOUT);
+    TimelineStore timelines = new TimelineStore(primary.etcd(), standby.sinkKeys(), scope.keys());
+    boolean mayWatch = ClusterWatch.isAllowed(primary.etcd());
+    return timelines.judge(
+        history,
+        checkpoint.position(),
+        () -> {
+          if (!mayWatch) {
+            // The recorded timelines then decide, as they do after a compaction.
+            throw new HistoryUnavailableException(
+                "permission denied", "this user may not watch all keys");
+          }
+          return new ClusterWatch(primary.config().withFastFailover(), null);
+        },
+        REPLAY_TIMEOUT);
   }
 
   /**
    * Returns a replicated key that the standby would not have in this form if the histories were
    * one.
    */
-  private Optional<ByteString> findContradiction(
-      ClusterState state, Scope scope, long revision, boolean readsAtCheckpoint)
+  private Optional<ByteString> findContradiction(ClusterState state, Scope scope, long revision)
       throws InterruptedException {
     Predicate<Page.Item> isForeign =
         OwnKeys.read(standby, standby.checkpointKey())
             .or(key -> key.revision() > state.checkpoint().writtenAt());
-    MergeCursor keys =
-        new KeyComparison(primary.withScope(scope), standby.withScope(scope))
-            .at(readsAtCheckpoint ? revision : 0, state.revision());
-    while (keys.advance()) {
-      Page.Item original = keys.sourceItem();
-      Page.Item copy = keys.targetItem();
-      boolean isUnchanged = original == null ? readsAtCheckpoint : original.revision() <= revision;
-      if (!keys.same()
-          && isUnchanged
-          && (copy == null ? staysMissing(keys.suffix(), revision) : !isForeign.test(copy))) {
-        return Optional.of(keys.suffix());
+    ResumingComparison comparison =
+        new KeyComparison(primary.withScope(scope), standby.withScope(scope)).resuming(operator);
+    List<ByteString> found = new ArrayList<>();
+    // Keys that the standby has got since the checkpoint count as foreign, so its history is not
+    // needed.
+    for (long readAt : new long[] {revision, ResumingComparison.CURRENT_REVISION}) {
+      ResumingComparison.Visitor visitor =
+          key -> {
+            Page.Item original = key.sourceItem();
+            Page.Item copy = key.targetItem();
+            boolean isUnchanged =
+                original == null ? readAt == revision : original.revision() <= revision;
+            if (!key.same()
+                && isUnchanged
+                && (copy == null ? staysMissing(key.suffix(), revision) : !isForeign.test(copy))) {
+              found.add(key.suffix());
+            }
+            return found.isEmpty();
+          };
+      if (comparison.run(readAt, ResumingComparison.CURRENT_REVISION, visitor)
+          != ResumingComparison.End.COMPACTED) {
+        break;
       }
     }
-    return Optional.empty();
+    return found.stream().findFirst();
   }
 
   /** Operators delete a foreign key in the standby so that the sink can apply its next change. */

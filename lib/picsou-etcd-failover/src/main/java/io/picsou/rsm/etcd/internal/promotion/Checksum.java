@@ -15,7 +15,7 @@ record Checksum(long keys, long sum) {
   static Checksum of(Iterable<LeasedKey> leased) {
     Checksum checksum = EMPTY;
     for (LeasedKey each : leased) {
-      checksum = checksum.plus(each.key(), each.value());
+      checksum = checksum.plus(each.hash());
     }
     return checksum;
   }

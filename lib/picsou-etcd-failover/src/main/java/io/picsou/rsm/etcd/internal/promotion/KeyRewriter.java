@@ -8,6 +8,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.promotion.PlainKeys.Outdated;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.scan.ProgressListener;
 import java.util.List;
 import java.util.function.Function;
 
@@ -28,9 +29,11 @@ final class KeyRewriter {
   private KeyRewriter() {}
 
   /** Returns false if the user may not write all of the keys. */
-  static boolean run(Ownership owner, RequestLimits limits, List<Outdated> keys)
+  static boolean run(
+      Ownership owner, RequestLimits limits, List<Outdated> keys, ProgressListener progress)
       throws InterruptedException {
     boolean hasMissedKey = false;
+    long done = 0;
     try {
       for (List<List<Outdated>> window :
           Lists.partition(limits.batches(keys, KeyRewriter::size), IN_FLIGHT)) {
@@ -39,6 +42,8 @@ final class KeyRewriter {
         if (hasMissedKey) {
           commit(owner, window, KeyRewriter::rewriteIfPresent);
         }
+        done += window.stream().mapToInt(List::size).sum();
+        progress.onProgress("writing keys again", done, keys.size());
       }
       return true;
     } catch (RsmException e) {

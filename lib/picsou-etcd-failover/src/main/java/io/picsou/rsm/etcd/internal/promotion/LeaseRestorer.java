@@ -5,23 +5,26 @@ import static io.picsou.rsm.etcd.internal.request.Requests.nested;
 import static io.picsou.rsm.etcd.internal.request.Requests.put;
 import static io.picsou.rsm.etcd.internal.request.Requests.writtenAt;
 
+import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.Status;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.client.LeaseClient;
-import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
-import java.util.Comparator;
-import java.util.HashSet;
+import io.picsou.rsm.etcd.internal.scan.ProgressListener;
+import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.function.Function;
 
 /**
  * Grants the recorded leases and attaches their keys. The process can be killed at any point and
@@ -36,111 +39,189 @@ final class LeaseRestorer {
   /** A bound for the bytes of one key's operations, without their keys and the value. */
   private static final int OPERATION_BYTES = 160;
 
+  /** etcd commits concurrent transactions together, which saves round trips and disk writes. */
+  private static final int IN_FLIGHT = 8;
+
   private final KvClient etcd;
   private final Ownership owner;
   private final Standby standby;
-  private final LeaseKeys layout;
+  private final ByteString records;
   private final PromotionPlan plan;
-  private final RecordedLeases recorded;
-  private LeaseIds ids;
+  private final KeyReader reader;
+  private final ProgressListener progress;
 
-  LeaseRestorer(KvClient etcd, Ownership owner, Standby standby, PromotionPlan plan) {
+  /** The new IDs of the leases that were granted, by their IDs at the source. */
+  private final Map<Long, Long> granted = new HashMap<>();
+
+  private LeaseIds ids;
+  private long done;
+  private long total;
+  private boolean isAsPlanned = true;
+
+  LeaseRestorer(
+      KvClient etcd,
+      Ownership owner,
+      Standby standby,
+      PromotionPlan plan,
+      ProgressListener progress) {
     this.etcd = etcd;
     this.owner = owner;
     this.standby = standby;
-    this.layout = standby.leaseKeys();
+    this.records = standby.leaseKeys().records();
     this.plan = plan;
-    this.recorded = plan.leases();
+    this.reader = new KeyReader(etcd, plan.limits());
+    this.progress = progress;
   }
 
-  void run() throws InterruptedException {
-    if (recorded.keys().isEmpty()) {
-      return;
+  /** Returns whether etcd has confirmed that each key got its lease, with its planned value. */
+  boolean run() throws InterruptedException {
+    if (plan.leases().keys().isEmpty()) {
+      return true;
     }
     ids = LeaseIds.readOrCreate(etcd, owner, standby);
-    CreationOrder order = plan.order();
-    for (List<LeasedKey> batch : batches(order.toDelete())) {
-      owner.commit(
-          "deleting keys that are out of order", batch.stream().map(this::saveAndDelete).toList());
+    List<LeasedKey> toDelete = plan.order().toDelete();
+    total = (long) toDelete.size() + plan.leases().keys().size();
+    for (List<List<LeasedKey>> window : windows(toDelete, IN_FLIGHT)) {
+      Map<ByteString, ByteString> values = values(window, /* areSaved= */ false);
+      commit(
+          "deleting keys that are out of order",
+          window,
+          key -> saveAndDelete(key, values.get(key.key())));
     }
-    grant(List.copyOf(recorded.ttls().keySet()));
-    Set<ByteString> recreated = new HashSet<>();
-    order.recreated().forEach(key -> recreated.add(key.key()));
-    for (List<LeasedKey> round : order.rounds()) {
-      for (List<LeasedKey> batch : batches(round)) {
-        attach(batch, recreated);
+    for (CreationOrder.Round round : plan.order().rounds()) {
+      int inFlight = round.write() == CreationOrder.Write.CREATE_IN_ORDER ? 1 : IN_FLIGHT;
+      for (List<List<LeasedKey>> window : windows(round.keys(), inFlight)) {
+        attach(
+            window,
+            round.write() == CreationOrder.Write.ATTACH
+                ? Map.of()
+                : values(window, /* areSaved= */ true));
       }
     }
+    return isAsPlanned;
   }
 
-  /** Returns a bound for the size of the operations that delete or attach a key. */
-  static int size(Standby standby, LeasedKey key) {
-    int record = standby.leaseKeys().record(key.key()).size();
-    return OPERATION_BYTES + record + 2 * key.key().size() + key.value().size();
+  /**
+   * Returns a bound for the size of the operations that delete or attach a key.
+   *
+   * @param records the prefix of the lease records
+   */
+  static int size(ByteString records, LeasedKey key) {
+    return OPERATION_BYTES + records.size() + 3 * key.key().size() + key.valueBytes();
   }
 
-  private List<List<LeasedKey>> batches(List<LeasedKey> keys) {
-    return plan.limits().batches(keys, key -> size(standby, key));
+  /** Splits keys into transactions, and these into groups that are sent at once. */
+  private List<List<List<LeasedKey>>> windows(List<LeasedKey> keys, int inFlight) {
+    return Lists.partition(plan.limits().batches(keys, key -> size(records, key)), inFlight);
   }
 
-  private RequestOp saveAndDelete(LeasedKey key) {
-    ByteString saved = new LeaseRecord(key.lease(), key.value()).encode();
+  /**
+   * Returns the values of keys, and reads those that are not cached.
+   *
+   * @param areSaved whether the keys were deleted. The result may then lack one that a client has
+   *     changed before that
+   */
+  private Map<ByteString, ByteString> values(List<List<LeasedKey>> window, boolean areSaved)
+      throws InterruptedException {
+    Map<ByteString, ByteString> values = new HashMap<>();
+    List<LeasedKey> uncached = new ArrayList<>();
+    for (LeasedKey key : Iterables.concat(window)) {
+      if (key.value() == null) {
+        uncached.add(key);
+      } else {
+        values.put(key.key(), key.value());
+      }
+    }
+    reader.read(
+        uncached,
+        key -> areSaved ? records.concat(key.key()) : key.key(),
+        (key, found) -> {
+          ByteString value = areSaved ? savedValue(found) : found.getValue();
+          isAsPlanned &= value != null && Checksum.hash(key.key(), value) == key.hash();
+          values.put(key.key(), value);
+        });
+    return values;
+  }
+
+  private static ByteString savedValue(KeyValue stored) {
+    LeaseRecord record = LeaseRecord.decode(stored.getValue());
+    return record == null ? null : record.savedValue();
+  }
+
+  /** The condition also proves that the value, whenever it was read, is still that of the key. */
+  private RequestOp saveAndDelete(LeasedKey key, ByteString value) {
+    ByteString saved = new LeaseRecord(key.lease(), value).encode();
     return nested(
         TxnRequest.newBuilder()
             .addCompare(writtenAt(key.key(), key.modRevision()))
-            .addSuccess(put(layout.record(key.key()), saved))
+            .addSuccess(put(records.concat(key.key()), saved))
             .addSuccess(delete(key.key())));
   }
 
-  /** Grants the leases with the longest TTLs first, so that short ones lose the least time. */
+  private void commit(
+      String what, List<List<LeasedKey>> window, Function<LeasedKey, RequestOp> operation)
+      throws InterruptedException {
+    List<List<RequestOp>> transactions =
+        window.stream().map(batch -> batch.stream().map(operation).toList()).toList();
+    for (TxnResponse response : owner.send(what, transactions)) {
+      isAsPlanned &=
+          response.getResponsesList().stream()
+              .allMatch(each -> each.getResponseTxn().getSucceeded());
+      done += response.getResponsesCount();
+    }
+    progress.onProgress("restoring leases", done, total);
+  }
+
+  /** A lease is granted just before its first key is attached, so that it loses the least time. */
   private void grant(List<Long> sourceIds) throws InterruptedException {
-    List<Long> sorted =
-        sourceIds.stream()
-            .sorted(Comparator.comparing(recorded.ttls()::get, Comparator.reverseOrder()))
-            .toList();
-    for (List<Long> window : Lists.partition(sorted, KvClient.MAX_IN_FLIGHT)) {
+    for (List<Long> window : Lists.partition(sourceIds, KvClient.MAX_IN_FLIGHT)) {
       Map<Long, Long> ttls = new LinkedHashMap<>();
-      window.forEach(id -> ttls.put(ids.newId(id), recorded.ttls().get(id)));
+      window.forEach(
+          id -> ttls.put(granted.computeIfAbsent(id, ids::newId), plan.leases().ttls().get(id)));
       new LeaseClient(etcd).grant(ttls);
     }
   }
 
-  private void attach(List<LeasedKey> batch, Set<ByteString> recreated)
+  /** Attaches keys, and creates those for which there is a value. */
+  private void attach(List<List<LeasedKey>> window, Map<ByteString, ByteString> values)
       throws InterruptedException {
-    List<RequestOp> operations =
-        batch.stream().map(key -> attach(key, recreated.contains(key.key()))).toList();
+    List<Long> leases =
+        window.stream().flatMap(List::stream).map(key -> key.lease().id()).distinct().toList();
+    grant(leases.stream().filter(id -> !granted.containsKey(id)).toList());
     for (int regrants = 0; ; regrants++) {
       try {
-        owner.commit("attaching keys to their leases", operations);
+        commit("attaching keys to their leases", window, key -> attach(key, values.get(key.key())));
         return;
       } catch (RsmException e) {
         if (regrants == MAX_REGRANTS || !isLeaseExpired(e)) {
           throw e;
         }
         // A short lease has expired since it was granted.
-        grant(batch.stream().map(key -> key.lease().id()).distinct().toList());
+        grant(leases);
       }
     }
-  }
-
-  /** Returns whether a transaction failed because it puts a key with a lease that has ended. */
-  static boolean isLeaseExpired(RsmException failure) {
-    return Status.fromThrowable(failure).getCode() == Status.Code.NOT_FOUND;
   }
 
   /**
    * Returns the operation that attaches a key to its new lease. It does nothing if a client has
    * written the key in the meantime, or if the key is already attached. It writes the record again,
    * so that this stays valid and no longer holds a saved value.
+   *
+   * @param value null unless the key is created
    */
-  private RequestOp attach(LeasedKey key, boolean recreated) {
+  private RequestOp attach(LeasedKey key, ByteString value) {
     PutRequest.Builder put =
-        PutRequest.newBuilder().setKey(key.key()).setLease(ids.newId(key.lease().id()));
+        PutRequest.newBuilder().setKey(key.key()).setLease(granted.get(key.lease().id()));
     ByteString record = new LeaseRecord(key.lease(), null).encode();
     return nested(
         TxnRequest.newBuilder()
-            .addCompare(writtenAt(key.key(), recreated ? 0 : key.modRevision()))
-            .addSuccess(put(recreated ? put.setValue(key.value()) : put.setIgnoreValue(true)))
-            .addSuccess(put(layout.record(key.key()), record)));
+            .addCompare(writtenAt(key.key(), value == null ? key.modRevision() : 0))
+            .addSuccess(put(value == null ? put.setIgnoreValue(true) : put.setValue(value)))
+            .addSuccess(put(records.concat(key.key()), record)));
+  }
+
+  /** Returns whether a transaction failed because it puts a key with a lease that has ended. */
+  static boolean isLeaseExpired(RsmException failure) {
+    return Status.fromThrowable(failure).getCode() == Status.Code.NOT_FOUND;
   }
 }

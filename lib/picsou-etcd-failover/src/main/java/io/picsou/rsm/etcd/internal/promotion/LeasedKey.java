@@ -4,21 +4,50 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.lease.KeyLease;
 
 /**
- * A key on the standby that had a lease at the source, and that a promotion must attach to a new
- * lease.
+ * A key on the standby that has a lease record.
  *
+ * @param value null unless it is cached
+ * @param hash the {@link Checksum#hash} of the key and its value
  * @param lease the key's lease ID and create revision at the source
- * @param createRevision the key's create revision on the standby, or 0 if it {@link #isDeleted}
- * @param modRevision the key's mod revision on the standby, or 0 if it {@link #isDeleted}
+ * @param createRevision the key's create revision on the standby, or 0 if it does not exist
+ * @param modRevision the key's mod revision on the standby, or 0 if it does not exist
  */
 record LeasedKey(
-    ByteString key, ByteString value, KeyLease lease, long createRevision, long modRevision) {
+    ByteString key,
+    State state,
+    ByteString value,
+    int valueBytes,
+    long hash,
+    KeyLease lease,
+    long createRevision,
+    long modRevision) {
+  /** How the key relates to its record. */
+  enum State {
+    /** A promotion must attach it to a new lease. */
+    PENDING,
+    /** It has its new lease. */
+    ATTACHED,
+    /** It was written after its record, and gets no lease. */
+    STALE,
+    /** It has expired, or a client has deleted it. */
+    MISSING
+  }
+
+  /** Returns whether the record describes the key. */
+  boolean isValid() {
+    return state == State.PENDING || state == State.ATTACHED;
+  }
+
+  LeasedKey withoutValue() {
+    return new LeasedKey(key, state, null, valueBytes, hash, lease, createRevision, modRevision);
+  }
+
   /**
-   * Returns whether an interrupted promotion has deleted the key and not yet created it again. In
-   * that case {@link #value} is the copy that was saved in the key's lease record.
+   * Returns whether an interrupted promotion has deleted the key and not yet created it again. Its
+   * value is then saved in its lease record.
    */
   boolean isDeleted() {
-    return createRevision == 0;
+    return state == State.PENDING && createRevision == 0;
   }
 
   /**

@@ -6,37 +6,53 @@ import java.util.regex.Pattern;
 
 /**
  * What a standby held at the fence, in its stored form {@code v1 fence=7 time=1798345600
- * plain=2:9f03c1d2 leased=0:0}. Immutable.
+ * plain=2:9f03c1d2 leased=0:0}. Version 2 has only the number of the plain keys, as in {@code
+ * plain=2}. While it is stored, no promotion writes them, so their mod revisions show any change.
+ * Immutable.
  *
  * @param fence the revision of the fence, which identifies the promotion
  * @param time when the promotion began, in seconds since 1970
- * @param plain the keys without a lease
+ * @param plainKeys the number of keys without a lease
+ * @param plainSum the sum of their hashes, or null if they were only counted
  * @param leased the keys that had a lease at the source
  */
-record Manifest(long fence, long time, Checksum plain, Checksum leased) {
+record Manifest(long fence, long time, long plainKeys, Long plainSum, Checksum leased) {
   private static final Pattern FORM =
       Pattern.compile(
-          "v1 fence=(\\d{1,18}) time=(\\d{1,18}) plain=(\\d{1,18}):([0-9a-f]{1,16})"
+          "v([12]) fence=(\\d{1,18}) time=(\\d{1,18}) plain=(\\d{1,18})(?::([0-9a-f]{1,16}))?"
               + " leased=(\\d{1,18}):([0-9a-f]{1,16})");
+
+  Manifest(long fence, long time, Checksum plain, Checksum leased) {
+    this(fence, time, plain.keys(), plain.sum(), leased);
+  }
+
+  /** Returns null if the plain keys were only counted. */
+  Checksum plain() {
+    return plainSum == null ? null : new Checksum(plainKeys, plainSum);
+  }
 
   ByteString encode() {
     return ByteString.copyFromUtf8(
-        "v1 fence=" + fence + " time=" + time + " plain=" + plain + " leased=" + leased);
+        "v%s fence=%s time=%s plain=%s leased=%s"
+            .formatted(
+                plainSum == null ? 2 : 1,
+                fence,
+                time,
+                plainSum == null ? plainKeys : plain(),
+                leased));
   }
 
   /** Parses a stored value. Returns null if it is not a manifest. */
   static Manifest decode(ByteString value) {
     Matcher fields = FORM.matcher(value.toStringUtf8());
-    return fields.matches()
-        ? new Manifest(
-            Long.parseLong(fields.group(1)),
-            Long.parseLong(fields.group(2)),
-            checksum(fields.group(3), fields.group(4)),
-            checksum(fields.group(5), fields.group(6)))
-        : null;
-  }
-
-  private static Checksum checksum(String keys, String sum) {
-    return new Checksum(Long.parseLong(keys), Long.parseUnsignedLong(sum, 16));
+    if (!fields.matches() || fields.group(1).equals("2") != (fields.group(5) == null)) {
+      return null;
+    }
+    return new Manifest(
+        Long.parseLong(fields.group(2)),
+        Long.parseLong(fields.group(3)),
+        Long.parseLong(fields.group(4)),
+        fields.group(5) == null ? null : Long.parseUnsignedLong(fields.group(5), 16),
+        new Checksum(Long.parseLong(fields.group(6)), Long.parseUnsignedLong(fields.group(7), 16)));
   }
 }

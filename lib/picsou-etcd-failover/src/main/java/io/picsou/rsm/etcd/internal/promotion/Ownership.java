@@ -33,6 +33,7 @@ public final class Ownership implements AutoCloseable {
   private final ByteString value;
   private final KvClient etcd;
   private LeaderLease renewal;
+  private WriteAudit audit;
   private long acquiredAt = -1;
 
   /** This is null until {@link #tryAcquire} has succeeded. */
@@ -156,20 +157,39 @@ public final class Ownership implements AutoCloseable {
 
   /** Commits several transactions in any order, and returns the highest revision. */
   long commitAll(String what, List<List<RequestOp>> transactions) throws InterruptedException {
+    return send(what, transactions).stream()
+        .mapToLong(each -> each.getHeader().getRevision())
+        .max()
+        .orElse(0);
+  }
+
+  /** Like {@link #commitAll}, but returns the responses. */
+  List<TxnResponse> send(String what, List<List<RequestOp>> transactions)
+      throws InterruptedException {
     List<TxnRequest> requests =
         transactions.stream()
             .map(
                 each ->
                     TxnRequest.newBuilder().addAllCompare(conditions()).addAllSuccess(each).build())
             .toList();
-    long revision = 0;
-    for (TxnResponse response : etcd.calls(what, requests)) {
-      if (!response.getSucceeded()) {
-        throw new OwnershipLostException();
-      }
-      revision = Math.max(revision, response.getHeader().getRevision());
+    List<TxnResponse> responses = etcd.calls(what, requests);
+    if (!responses.stream().allMatch(TxnResponse::getSucceeded)) {
+      throw new OwnershipLostException();
     }
-    return revision;
+    if (audit != null) {
+      audit.onCommitted(responses);
+    }
+    return responses;
+  }
+
+  /** Reports all later transactions to an audit, or to none if it is null. */
+  void reportTo(WriteAudit next) {
+    audit = next;
+  }
+
+  /** Returns the revision that has created the owner's key. */
+  long acquiredAt() {
+    return acquiredAt;
   }
 
   /** Gives up the ownership. If etcd does not answer, it ends when the lease expires. */

@@ -2,10 +2,8 @@ package io.picsou.rsm.etcd.internal.promotion;
 
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.keys.Page;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 
 /**
  * A summary of the plain keys in a standby's range: those to which a promotion attaches no lease.
@@ -17,66 +15,63 @@ import java.util.Set;
  * @param growth the estimated number of bytes by which the database grows if the outdated keys are
  *     written again
  * @param ownKeys how many keys were left out as the standby's own
+ * @param floor a revision that all mod revisions exceed
+ * @param isCountable whether the checksum covers all keys, so that their number must not change
  */
-record PlainKeys(Checksum checksum, List<Outdated> outdated, long growth, long ownKeys) {
+record PlainKeys(
+    Checksum checksum,
+    List<Outdated> outdated,
+    long growth,
+    long ownKeys,
+    long floor,
+    boolean isCountable) {
+  /** Stands for keys that were not read, because none of them is outdated. */
+  static final PlainKeys UNREAD = new PlainKeys(Checksum.EMPTY, List.of(), 0, 0, 0, true);
+
   /** A key that has to be written again, with the size of its value. */
   record Outdated(ByteString key, int valueBytes) {}
 
-  /** Returns an empty index for {@link #read}. Its digests are a hash and the size of the value. */
-  static KeyIndex newIndex(Standby standby) {
-    return new KeyIndex(
-        standby.config(),
-        standby.scope(),
-        0,
-        key -> true,
-        (key, value) ->
-            ByteString.copyFrom(
-                ByteBuffer.allocate(Long.BYTES + Integer.BYTES)
-                    .putLong(Checksum.hash(key, value))
-                    .putInt(value.size())
-                    .flip()));
-  }
-
   /**
-   * Reads all keys of the range.
+   * Reads all plain keys.
    *
-   * @param reader a reader of a {@link #newIndex}
-   * @param leased the keys to which the promotion attaches a lease, which are skipped
    * @param lastSeen the highest revision that a client may have seen at the source, or 0 to report
    *     no key as outdated
+   * @param revision a revision that the standby has reached before the read
    */
-  static PlainKeys read(Page.Reader reader, Standby standby, Set<ByteString> leased, long lastSeen)
+  static PlainKeys read(Page.Reader reader, Standby standby, long lastSeen, long revision)
       throws InterruptedException {
-
     Checksum checksum = Checksum.EMPTY;
     List<Outdated> outdated = new ArrayList<>();
     long growth = 0;
     long ownKeys = 0;
+    long allKeys = 0;
+    long floor = revision;
     Page page;
     do {
       page = reader.next();
+      allKeys += page.items().size();
       for (Page.Item item : page.items()) {
-        if (leased.contains(item.suffix())) {
-          continue;
-        }
+        floor = Math.min(floor, item.revision() - 1);
         if (standby.isOwnKey().test(item)) {
           ownKeys++;
           continue;
         }
-        ByteBuffer digest = item.value().asReadOnlyByteBuffer();
-        long hash = digest.getLong();
-        int valueBytes = digest.getInt();
         if (!item.leased()) {
-          checksum = checksum.plus(hash);
+          checksum = checksum.plus(item.suffix(), item.value());
         }
         if (item.revision() <= lastSeen && outdated.size() <= KeyRewriter.MAX_KEYS) {
-          outdated.add(new Outdated(item.suffix(), valueBytes));
-          growth += Storage.growth(1, (long) item.suffix().size() + valueBytes);
+          outdated.add(new Outdated(item.suffix(), item.value().size()));
+          growth += Storage.growth(1, (long) item.suffix().size() + item.value().size());
         }
       }
     } while (!page.last());
     int largestValueBytes = outdated.stream().mapToInt(Outdated::valueBytes).max().orElse(0);
     return new PlainKeys(
-        checksum, outdated, growth + Storage.copies(growth, largestValueBytes), ownKeys);
+        checksum,
+        outdated,
+        growth + Storage.copies(growth, largestValueBytes),
+        ownKeys,
+        floor,
+        allKeys == checksum.keys());
   }
 }

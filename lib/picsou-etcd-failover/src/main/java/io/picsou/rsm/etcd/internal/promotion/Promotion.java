@@ -1,13 +1,15 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
+import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.request.Requests;
-import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.internal.scan.ProgressListener;
+import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +17,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 
 /**
  * Checks the ranges of one standby before their fences, and prepares them for clients afterwards.
@@ -40,14 +43,32 @@ public final class Promotion {
   /** The bytes with which the ranges of a dry run would write their keys again. */
   private final Map<ByteString, Long> rewriteBytes = new HashMap<>();
 
-  /** The keys of the ranges that are not prepared yet. */
-  private final Map<KeyIntervals, KeyIndex> indexes = new HashMap<>();
+  /**
+   * The leased keys of the ranges that are not prepared yet. The references are soft, because a
+   * command can promote any number of ranges.
+   */
+  private final Map<ByteString, SoftReference<LeaseIndex>> indexes = new HashMap<>();
 
+  /** What {@link #readAhead} has found in those ranges. */
+  private final Map<ByteString, PlainKeys> plainKeys = new HashMap<>();
+
+  private final long heapBytes;
+  private ProgressListener progress = ProgressListener.NONE;
   private boolean hasCompacted;
 
   /** Creates a promotion that leaves out the given parts. */
   public Promotion(Set<Skip> skipped) {
+    this(skipped, Runtime.getRuntime().maxMemory());
+  }
+
+  Promotion(Set<Skip> skipped, long heapBytes) {
     this.skipped = Set.copyOf(skipped);
+    this.heapBytes = heapBytes;
+  }
+
+  /** Sets the listener for the progress of long steps. */
+  public void reportTo(ProgressListener listener) {
+    progress = listener;
   }
 
   /** Returns whether the user of a client may compact its cluster. It changes nothing. */
@@ -63,23 +84,34 @@ public final class Promotion {
    */
   public List<String> check(Standby standby) throws InterruptedException {
     try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
-      PromotionPlan plan = new PromotionPlan(etcd, standby, skipped, index(standby));
+      PromotionPlan plan = plan(etcd, standby, revision -> false);
       check(standby, plan);
       return plan.warnings();
     }
   }
 
   /**
-   * Reads the keys of a range before its fence, so that the promotion needs only their changes.
-   * Returns false if it will have to read all of them again.
+   * Reads before the fence what the promotion would otherwise read while clients wait. A second
+   * call reads only the changes.
    */
-  public boolean readAhead(EtcdCaller etcd, Standby standby, long revision)
-      throws InterruptedException {
-    return index(standby).load(etcd, revision);
+  public void readAhead(Standby standby) throws InterruptedException {
+    try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
+      PromotionPlan plan = plan(etcd, standby, revision -> false);
+      if (plan.knownPlainKeys(null, 0) == null && !plainKeys.containsKey(standby.checkpointKey())) {
+        plainKeys.put(standby.checkpointKey(), plan.readPlainKeys(plan.revision().gap().standby()));
+      }
+    }
   }
 
-  private KeyIndex index(Standby standby) {
-    return indexes.computeIfAbsent(standby.scope(), unused -> PlainKeys.newIndex(standby));
+  private PromotionPlan plan(KvClient etcd, Standby standby, LongPredicate isKnown)
+      throws InterruptedException {
+    SoftReference<LeaseIndex> kept = indexes.get(standby.checkpointKey());
+    LeaseIndex index = kept == null ? null : kept.get();
+    if (index == null) {
+      index = new LeaseIndex(heapBytes);
+      indexes.put(standby.checkpointKey(), new SoftReference<>(index));
+    }
+    return new PromotionPlan(etcd, standby, skipped, index, isKnown, progress);
   }
 
   private void check(Standby standby, PromotionPlan plan) throws InterruptedException {
@@ -98,12 +130,15 @@ public final class Promotion {
    */
   public void report(Standby standby, Consumer<String> out) throws InterruptedException {
     try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
-      PromotionPlan plan = new PromotionPlan(etcd, standby, skipped, index(standby));
+      PromotionPlan plan = plan(etcd, standby, revision -> false);
       boolean compacts = !skipped.contains(Skip.COMPACTION) && plan.compaction().isAllowed();
       out.accept(Readiness.lag(standby, plan.revision()));
       out.accept(Readiness.gap(plan.revision(), compacts));
       out.accept(Readiness.leases(plan, "to restore"));
-      PlainKeys plain = plan.readPlainKeys(0);
+      PlainKeys known = plan.knownPlainKeys(null, 0);
+      long start = System.nanoTime();
+      PlainKeys plain = known == null ? plan.readPlainKeys(0) : known;
+      Duration scan = Duration.ofNanos(System.nanoTime() - start);
       long reserved = ofOtherRanges(leaseBytes, standby) + ofOtherRanges(rewriteBytes, standby);
       String obstacle = plan.rewriteObstacle(plain, reserved);
       long rewritten = obstacle == null ? plain.outdated().size() : 0;
@@ -118,7 +153,8 @@ public final class Promotion {
               : Readiness.staleComparisons(obstacle));
       out.accept(
           Readiness.space(plan.storage(), plan.revisionGrowth() + plan.leaseGrowth() + growth));
-      out.accept(Readiness.duration(plan, plain.checksum().keys(), rewritten));
+      boolean scans = standby.isSourceLost() || plan.knownPlainKeys(plain, reserved) == null;
+      out.accept(Readiness.duration(plan, scans ? scan : Duration.ZERO, rewritten, growth));
       Readiness.ownKeys(plain).ifPresent(out);
       plan.warnings().forEach(out);
       check(standby, plan);
@@ -140,10 +176,16 @@ public final class Promotion {
   public boolean prepareClients(Standby standby, Ownership owner, Consumer<String> out)
       throws InterruptedException {
     try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
-      PromotionPlan plan = new PromotionPlan(etcd, standby, skipped, index(standby));
+      KeyValue checkpoint = etcd.get("reading the fence", standby.checkpointKey(), 0);
+      long fence = Fence.isFence(checkpoint.getValue()) ? checkpoint.getModRevision() : 0;
+      PromotionPlan plan = plan(etcd, standby, each -> each == fence || each == owner.acquiredAt());
+      indexes.remove(standby.checkpointKey());
       check(standby, plan);
-      Verification verification = new Verification(etcd, standby);
-      PlainKeys plain = verification.begin(owner, plan);
+      Verification verification = new Verification(etcd, standby, owner, plan, progress);
+      PlainKeys known =
+          plan.knownPlainKeys(
+              plainKeys.remove(standby.checkpointKey()), ofOtherRanges(leaseBytes, standby));
+      PlainKeys plain = verification.begin(checkpoint, known);
       RevisionPlan revision = plan.revision();
       if (revision.writes() > 0) {
         raiseRevision(owner, standby, revision, out);
@@ -152,13 +194,13 @@ public final class Promotion {
       }
       out.accept(rewrite(owner, standby, plan, plain));
       Readiness.ownKeys(plain).ifPresent(out);
-      new LeaseRestorer(etcd, owner, standby, plan).run();
+      boolean isAsPlanned = new LeaseRestorer(etcd, owner, standby, plan, progress).run();
       leaseBytes.remove(standby.checkpointKey());
       out.accept(Readiness.leases(plan, "restored"));
       if (!skipped.contains(Skip.VERIFICATION)) {
-        out.accept(verification.finish(owner, plan));
+        out.accept(verification.finish(isAsPlanned));
       }
-      indexes.remove(standby.scope());
+
       return compact(owner, standby, plan.compaction(), out) && revision.isReachable();
     }
   }
@@ -180,7 +222,7 @@ public final class Promotion {
    * Raises the revision by empty writes. etcd has no request that sets the revision, but each write
    * increments it.
    */
-  private static void raiseRevision(
+  private void raiseRevision(
       Ownership owner, Standby standby, RevisionPlan plan, Consumer<String> out)
       throws InterruptedException {
     out.accept(
@@ -195,6 +237,7 @@ public final class Promotion {
     while (left > 0) {
       int window = (int) Math.min(left, KvClient.MAX_IN_FLIGHT);
       left = plan.goal() - owner.commit("raising the revision", write, window);
+      progress.onProgress("raising the revision", plan.writes() - left, plan.writes());
       if (left > 0 && System.nanoTime() - reportedNanos > PROGRESS_NANOS) {
         out.accept(
             String.format(
@@ -210,11 +253,7 @@ public final class Promotion {
   private String rewrite(Ownership owner, Standby standby, PromotionPlan plan, PlainKeys plain)
       throws InterruptedException {
     String obstacle = plan.rewriteObstacle(plain, ofOtherRanges(leaseBytes, standby));
-    if (obstacle == null && plain.outdated().size() > plain.checksum().keys() / 10) {
-      // For the verification, a scan is cheaper than a watch of that many changes.
-      index(standby).disable();
-    }
-    if (obstacle == null && !KeyRewriter.run(owner, plan.limits(), plain.outdated())) {
+    if (obstacle == null && !KeyRewriter.run(owner, plan.limits(), plain.outdated(), progress)) {
       obstacle = KeyRewriter.DENIED;
     }
     return obstacle == null

@@ -3,16 +3,24 @@ package io.picsou.rsm.etcd.internal.promotion;
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.RangeResponse;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.promotion.PlainKeys.Outdated;
+import io.picsou.rsm.etcd.internal.scan.KeyCount;
+import io.picsou.rsm.etcd.internal.scan.ProgressListener;
+import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.KeyText;
+import io.picsou.rsm.etcd.keys.Page;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.LongPredicate;
+import java.util.function.Predicate;
 
 /**
  * What the promotion of one range would do now, and whether the standby allows that. The check
@@ -44,7 +52,9 @@ final class PromotionPlan {
   private final KvClient etcd;
   private final Standby standby;
   private final Set<Skip> skipped;
-  private final KeyIndex index;
+  private final LeaseIndex index;
+  private final ProgressListener progress;
+  private final ByteString records;
   private final RevisionPlan revision;
   private final RecordedLeases recorded;
   private final RecordedLeases leases;
@@ -52,24 +62,38 @@ final class PromotionPlan {
   private final Storage storage;
   private final RequestLimits limits;
 
-  PromotionPlan(KvClient etcd, Standby standby, Set<Skip> skipped, KeyIndex index)
+  /**
+   * Reads the standby, and updates the index of its leased keys.
+   *
+   * @param isKnown selects revisions that change neither a key of the range nor a lease record
+   */
+  PromotionPlan(
+      KvClient etcd,
+      Standby standby,
+      Set<Skip> skipped,
+      LeaseIndex index,
+      LongPredicate isKnown,
+      ProgressListener progress)
       throws InterruptedException {
     this.etcd = etcd;
     this.standby = standby;
     this.skipped = skipped;
     this.index = index;
+    this.progress = progress;
+    this.records = standby.leaseKeys().records();
     this.revision = RevisionPlan.read(etcd, standby, skipped.contains(Skip.REVISION));
-    this.recorded = RecordedLeases.read(etcd, standby);
+    this.limits = RequestLimits.probe(etcd, standby);
+    index.update(etcd, standby, limits, isKnown, progress);
+    this.recorded = index.leases();
     this.leases = leases(skipped);
     this.order = order(leases, skipped);
     this.storage = Storage.read(standby.config());
-    this.limits = RequestLimits.probe(etcd, standby);
   }
 
   private static CreationOrder order(RecordedLeases restored, Set<Skip> without) {
     return without.contains(Skip.ORDER)
-        ? CreationOrder.unchanged(restored.keys())
-        : CreationOrder.of(restored.keys());
+        ? CreationOrder.unchanged(restored.keys(), restored::ttl)
+        : CreationOrder.of(restored.keys(), restored::ttl);
   }
 
   private RecordedLeases leases(Set<Skip> without) {
@@ -109,26 +133,59 @@ final class PromotionPlan {
     return new Compaction(etcd, standby, revision);
   }
 
+  LeaseIndex index() {
+    return index;
+  }
+
+  /**
+   * Returns a summary of the plain keys that spares the promotion from reading them, or null. That
+   * takes a proof that it writes none of them again.
+   *
+   * @param earlier the result of an earlier read, or null
+   */
+  PlainKeys knownPlainKeys(PlainKeys earlier, long reserved) throws InterruptedException {
+    if (standby.floor() > 0 && standby.floor() >= revision.lastSeen()) {
+      return PlainKeys.UNREAD;
+    }
+    if (earlier == null || !earlier.isCountable()) {
+      return null;
+    }
+    if (earlier.floor() >= revision.lastSeen()) {
+      return PlainKeys.UNREAD;
+    }
+    return rewriteObstacle(earlier, reserved) == null ? null : earlier;
+  }
+
   /**
    * Reads the keys that get no lease, at a revision, or as they are now if that is 0 or compacted.
    */
   PlainKeys readPlainKeys(long atRevision) throws InterruptedException {
-    return readKeys(atRevision, leases.names(), revision.lastSeen());
-  }
-
-  /** Returns the checksum of the present keys, except the given ones. */
-  Checksum readChecksumWithout(Set<ByteString> leased) throws InterruptedException {
-    return readKeys(0, leased, 0).checksum();
-  }
-
-  private PlainKeys readKeys(long atRevision, Set<ByteString> leased, long lastSeen)
-      throws InterruptedException {
     try {
-      long fixed = atRevision > 0 ? atRevision : RevisionPlan.revision(etcd, standby);
-      return PlainKeys.read(index.at(etcd, fixed), standby, leased, lastSeen);
+      return PlainKeys.read(
+          keysExcept(index::isLeased, atRevision, /* keysOnly= */ false),
+          standby,
+          revision.lastSeen(),
+          revision.gap().standby());
     } catch (HistoryUnavailableException e) {
-      return PlainKeys.read(index.at(etcd, 0), standby, leased, lastSeen);
+      if (atRevision == 0) {
+        throw e;
+      }
+      return readPlainKeys(0);
     }
+  }
+
+  /** Opens a reader for the range that reports its progress. */
+  Page.Reader keysExcept(Predicate<ByteString> isLeftOut, long atRevision, boolean keysOnly)
+      throws InterruptedException {
+    long total = KeyCount.of(etcd, standby.scope(), atRevision);
+    AtomicLong done = new AtomicLong();
+    return new KeyPages(
+            next -> {
+              RangeResponse page = etcd.range("reading keys", next.get());
+              progress.onProgress("reading keys", done.addAndGet(page.getKvsCount()), total);
+              return page;
+            })
+        .at(atRevision, standby.scope(), keysOnly, 0, isLeftOut.negate());
   }
 
   /** Estimates how much raising the revision makes the database grow. */
@@ -146,19 +203,19 @@ final class PromotionPlan {
     int largest = 0;
     for (LeasedKey key : Iterables.concat(creation.toDelete(), restored.keys())) {
       bytes += keyGrowth(key);
-      largest = Math.max(largest, key.value().size());
+      largest = Math.max(largest, key.valueBytes());
     }
     // The records are deleted at the end.
     for (LeasedKey key : restored.all()) {
-      bytes += Storage.growth(1, standby.leaseKeys().record(key.key()).size());
+      bytes += Storage.growth(1, (long) records.size() + key.key().size());
     }
     return SLACK_BYTES + bytes + Storage.copies(bytes, largest);
   }
 
   /** Attaching a key and deleting it both write the key, its record, and one copy of its value. */
   private long keyGrowth(LeasedKey key) {
-    long record = (long) standby.leaseKeys().record(key.key()).size() + RECORD_BYTES;
-    return Storage.growth(2, record + key.key().size() + key.value().size());
+    long record = (long) records.size() + key.key().size() + RECORD_BYTES;
+    return Storage.growth(2, record + key.key().size() + key.valueBytes());
   }
 
   /**
@@ -255,9 +312,9 @@ final class PromotionPlan {
   private void checkLargestKey(List<String> objections) throws InterruptedException {
     LeasedKey largest =
         order.toDelete().stream()
-            .max(Comparator.comparingInt(key -> LeaseRestorer.size(standby, key)))
+            .max(Comparator.comparingInt(key -> LeaseRestorer.size(records, key)))
             .orElse(null);
-    if (largest != null && !limits.fits(LeaseRestorer.size(standby, largest))) {
+    if (largest != null && !limits.fits(LeaseRestorer.size(records, largest))) {
       objections.add(
           "The key %s is too large to be created again. Raise its --max-request-bytes. %s"
               .formatted(KeyText.of(largest.key()), Skip.ORDER.advice()));

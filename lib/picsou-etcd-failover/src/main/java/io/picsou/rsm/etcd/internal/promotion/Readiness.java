@@ -2,22 +2,21 @@ package io.picsou.rsm.etcd.internal.promotion;
 
 import static io.picsou.rsm.etcd.internal.promotion.PromotionPlan.mebibytes;
 
+import java.time.Duration;
 import java.util.Collections;
 import java.util.Locale;
 import java.util.Optional;
 
 /** Describes the parts of a {@link PromotionPlan} for the operator, one line each. Stateless. */
 final class Readiness {
-  // These rates are used to estimate the duration. They are the lowest that were measured, with
+  // These rates are used to estimate the duration. They lie between those of one member and of
   // three members on two CPUs.
-  private static final double EMPTY_WRITES_PER_SECOND = 2_500;
-  private static final double GRANTS_PER_SECOND = 1_600;
-  private static final double ATTACHED_KEYS_PER_SECOND = 2_000;
-  private static final double SEQUENTIAL_WRITES_PER_SECOND = 300;
-
-  // These two rates are rough guesses, for small values.
-  private static final double REWRITTEN_KEYS_PER_SECOND = 4_000;
-  private static final double VERIFIED_KEYS_PER_SECOND = 20_000;
+  private static final double EMPTY_WRITES_PER_SECOND = 3_000;
+  private static final double GRANTS_PER_SECOND = 3_000;
+  private static final double LEASED_WRITES_PER_SECOND = 15_000;
+  private static final double SEQUENTIAL_WRITES_PER_SECOND = 400;
+  private static final double REWRITTEN_KEYS_PER_SECOND = 20_000;
+  private static final double STORED_BYTES_PER_SECOND = 60e6;
 
   private Readiness() {}
 
@@ -128,15 +127,22 @@ final class Readiness {
         .formatted(text, mebibytes(storage.usedBytes()), mebibytes(storage.quotaBytes()));
   }
 
-  static String duration(PromotionPlan plan, long plainKeys, long rewrittenKeys) {
+  /**
+   * Estimates the time from the fence until clients may write.
+   *
+   * @param scan how long the promotion reads the keys without a lease
+   */
+  static String duration(
+      PromotionPlan plan, Duration scan, long rewrittenKeys, long rewrittenBytes) {
     RecordedLeases leases = plan.leases();
     double seconds =
-        plan.revision().writes() / EMPTY_WRITES_PER_SECOND
+        scan.toMillis() / 1e3
+            + plan.revision().writes() / EMPTY_WRITES_PER_SECOND
             + leases.ttls().size() / GRANTS_PER_SECOND
-            + leases.keys().size() / ATTACHED_KEYS_PER_SECOND
+            + (leases.keys().size() + plan.order().toDelete().size()) / LEASED_WRITES_PER_SECOND
             + plan.order().rounds().size() / SEQUENTIAL_WRITES_PER_SECOND
             + rewrittenKeys / REWRITTEN_KEYS_PER_SECOND
-            + (plainKeys + leases.keys().size()) / VERIFIED_KEYS_PER_SECOND;
+            + (plan.leaseGrowth() + rewrittenBytes) / STORED_BYTES_PER_SECOND;
     return String.format(Locale.ROOT, "estimated duration: %,d s", 1 + Math.round(seconds));
   }
 }

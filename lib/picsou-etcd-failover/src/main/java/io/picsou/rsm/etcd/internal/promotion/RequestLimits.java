@@ -2,12 +2,14 @@ package io.picsou.rsm.etcd.internal.promotion;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.Status;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -71,7 +73,7 @@ final class RequestLimits {
     long bytes = 0;
     for (int i = 0; i < items.size(); i++) {
       int next = size.applyAsInt(items.get(i));
-      if (i > from && (i - from == ops - OPS_PER_KEY || bytes + next > batchBytes)) {
+      if (i > from && (i - from >= ops - OPS_PER_KEY || bytes + next > batchBytes)) {
         batches.add(items.subList(from, i));
         from = i;
         bytes = 0;
@@ -86,10 +88,15 @@ final class RequestLimits {
 
   /** Returns whether the user may write the first and the last of some keys. */
   boolean mayWrite(List<ByteString> keys) throws InterruptedException {
+    if (keys.isEmpty()) {
+      return true;
+    }
     TxnRequest.Builder probe = TxnRequest.newBuilder().addCompare(neverHolds(0));
     try {
-      for (int i = 0; i < keys.size(); i += Math.max(1, keys.size() - 1)) {
-        probe.clearSuccess().addSuccess(Requests.rewrite(keys.get(i)));
+      for (ByteString key :
+          List.of(
+              Collections.min(keys, KeyInterval.ORDER), Collections.max(keys, KeyInterval.ORDER))) {
+        probe.clearSuccess().addSuccess(Requests.rewrite(key));
         etcd.call("checking the permissions", probe.build());
       }
       return true;
@@ -114,7 +121,11 @@ final class RequestLimits {
     return accepts(
         TxnRequest.newBuilder()
             .addCompare(neverHolds(bytes + ENVELOPE_BYTES))
-            .addSuccess(Requests.delete(absentKey)));
+            .addSuccess(writeWithoutEffect()));
+  }
+
+  RequestOp writeWithoutEffect() {
+    return Requests.delete(absentKey);
   }
 
   /** Comparing the value of a key that does not exist always fails. */

@@ -18,6 +18,7 @@ import java.util.function.Predicate;
  *     or 0 if it is unknown
  * @param sourceRevision the source's current revision, or 0 if the source is lost
  * @param seenRevision a revision that a lost source is known to have reached, or 0
+ * @param floor a revision that the mod revisions of all keys are known to exceed, or 0
  * @param isOwnKey selects the keys of the standby's own clients, which a promotion leaves alone
  */
 public record Standby(
@@ -28,6 +29,7 @@ public record Standby(
     long appliedRevision,
     long sourceRevision,
     long seenRevision,
+    long floor,
     Predicate<Page.Item> isOwnKey) {
 
   /** Describes a range that has only replicated keys. */
@@ -37,7 +39,7 @@ public record Standby(
       KeyIntervals scope,
       long checkpoint,
       long sourceRevision) {
-    this(config, checkpointKey, scope, checkpoint, 0, sourceRevision, 0, key -> false);
+    this(config, checkpointKey, scope, checkpoint, 0, sourceRevision, 0, 0, key -> false);
   }
 
   LeaseKeys leaseKeys() {

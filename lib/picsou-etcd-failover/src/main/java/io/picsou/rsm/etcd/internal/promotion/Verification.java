@@ -1,79 +1,246 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.scan.KeyCount;
+import io.picsou.rsm.etcd.internal.scan.ProgressListener;
+import io.picsou.rsm.etcd.keys.Page;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 
 /**
  * Verifies that a promotion has left the keys and values as they were at the fence, and has
- * attached every recorded lease. It compares with a stored {@link Manifest}, because the revision
- * of the fence may be compacted before an interrupted promotion is repeated. Not thread-safe.
+ * attached every recorded lease. Normally a {@link WriteAudit} proves that. Otherwise it reads the
+ * keys, and compares them with a stored {@link Manifest}, because the revision of the fence may be
+ * compacted before an interrupted promotion is repeated. Not thread-safe.
  */
 final class Verification {
+  private static final String RECORDING = "recording the checksums of the keys";
+  private static final String PLAIN = "without a lease";
+
   private final KvClient etcd;
   private final Standby standby;
+  private final Ownership owner;
+  private final PromotionPlan plan;
+  private final ProgressListener progress;
   private Manifest manifest;
 
-  Verification(KvClient etcd, Standby standby) {
+  /** This is null if the keys have to be read in any case. */
+  private WriteAudit audit;
+
+  /** The leased keys that the audit has seen expire. */
+  private long expiredKeys;
+
+  Verification(
+      KvClient etcd,
+      Standby standby,
+      Ownership owner,
+      PromotionPlan plan,
+      ProgressListener progress) {
     this.etcd = etcd;
     this.standby = standby;
+    this.owner = owner;
+    this.plan = plan;
+    this.progress = progress;
   }
 
   /**
    * Stores the manifest, unless an earlier attempt has done so. It must be called before any key of
    * the range is changed.
    *
-   * @return the keys without a lease record, because they have to be read in any case
+   * @param known the result of {@link PromotionPlan#knownPlainKeys}
+   * @return the keys without a lease record
    */
-  PlainKeys begin(Ownership owner, PromotionPlan plan) throws InterruptedException {
-    String what = "recording the checksums of the keys";
-    ByteString key = standby.leaseKeys().promotion("manifest");
-    KeyValue checkpoint = etcd.get(what, standby.checkpointKey(), 0);
-    manifest = Manifest.decode(etcd.get(what, key, 0).getValue());
-    if (manifest != null && manifest.fence() == checkpoint.getModRevision()) {
-      return plan.readPlainKeys(0);
+  PlainKeys begin(KeyValue checkpoint, PlainKeys known) throws InterruptedException {
+    long fence = checkpoint.getModRevision();
+    manifest = Manifest.decode(etcd.get(RECORDING, manifestKey(), 0).getValue());
+    if (manifest != null && manifest.fence() == fence) {
+      return known == null ? resumeWithChecksum() : known;
     }
     // A release that stores no manifest may have begun to restore the leases.
     boolean untouched =
         Fence.isFence(checkpoint.getValue()) && LeaseIds.read(etcd, standby).salt().isEmpty();
-    PlainKeys plain = plan.readPlainKeys(untouched ? checkpoint.getModRevision() : 0);
-    manifest =
-        new Manifest(
-            checkpoint.getModRevision(),
-            Instant.now().getEpochSecond(),
-            plain.checksum(),
-            Checksum.of(plan.leases().all()));
-    owner.commit(what, List.of(Requests.put(key, manifest.encode())));
+    Checksum leased = Checksum.of(plan.leases().all());
+    long time = Instant.now().getEpochSecond();
+    PlainKeys plain = known;
+    if (untouched && known != null) {
+      manifest =
+          new Manifest(fence, time, Math.max(0, countKeys(fence) - leased.keys()), null, leased);
+    } else {
+      plain = plan.readPlainKeys(untouched ? fence : 0);
+      manifest = new Manifest(fence, time, plain.checksum(), leased);
+    }
+    if (untouched
+        && !plan.skips(Skip.VERIFICATION)
+        && (known != null || manifest.plainKeys() + leased.keys() >= RecentEvents.MIN_KEYS)) {
+      audit =
+          new WriteAudit(
+              new RecentEvents(etcd, standby.config()),
+              fence,
+              owner.acquiredAt(),
+              this::isHarmless);
+      owner.reportTo(audit);
+    }
+    storeManifest();
     return plain;
   }
 
   /**
-   * Compares the range with the manifest, and describes the result.
-   *
-   * @throws OwnershipLostException if they differ, but another command has taken over
-   * @throws RsmException if they differ
+   * Writing the plain keys again would hide any change from a manifest that has only their number.
    */
-  String finish(Ownership owner, PromotionPlan plan) throws InterruptedException {
-    RecordedLeases found = RecordedLeases.read(etcd, standby);
-    RecordedLeases leases = plan.skips(Skip.LEASES) ? found.withoutAttaching() : found;
-    long seconds = Instant.now().getEpochSecond() - manifest.time();
-    long mayHaveExpired = leases.missingTtls().stream().filter(ttl -> ttl <= seconds).count();
-    Checksum leased = Checksum.of(leases.finished());
-    long missing = manifest.leased().keys() - leased.keys();
-    Checksum plain = plan.readChecksumWithout(leases.names());
-    String difference = null;
-    // The values of expired keys are unknown, so after an expiry only the keys can be counted.
-    if (missing > 0 ? missing > mayHaveExpired : !leased.equals(manifest.leased())) {
-      difference = describe("with their lease", leased, manifest.leased());
-    } else if (!plain.equals(manifest.plain())) {
-      difference = describe("without a lease", plain, manifest.plain());
+  private PlainKeys resumeWithChecksum() throws InterruptedException {
+    PlainKeys plain = plan.readPlainKeys(0);
+    if (manifest.plain() == null && !plain.outdated().isEmpty() && !plan.skips(Skip.VERIFICATION)) {
+      failOn(comparePlainKeys());
+      manifest =
+          new Manifest(manifest.fence(), manifest.time(), plain.checksum(), manifest.leased());
+      storeManifest();
     }
+    return plain;
+  }
+
+  private ByteString manifestKey() {
+    return standby.leaseKeys().promotion("manifest");
+  }
+
+  private void storeManifest() throws InterruptedException {
+    owner.commit(RECORDING, List.of(Requests.put(manifestKey(), manifest.encode())));
+  }
+
+  private long countKeys(long fence) throws InterruptedException {
+    try {
+      return KeyCount.of(etcd, standby.scope(), fence);
+    } catch (HistoryUnavailableException e) {
+      return KeyCount.of(etcd, standby.scope(), 0);
+    }
+  }
+
+  private boolean isHarmless(Event event) {
+    KeyValue key = event.getKv();
+    if (!standby.scope().contains(key.getKey())) {
+      return !key.getKey().startsWith(standby.leaseKeys().records());
+    }
+    LeasedKey leased = plan.index().get(key.getKey());
+    if (event.getType() == Event.EventType.PUT) {
+      return leased == null
+          && standby
+              .isOwnKey()
+              .test(
+                  new Page.Item(
+                      key.getKey(),
+                      key.getValue(),
+                      key.getModRevision(),
+                      key.getLease(),
+                      key.getCreateRevision()));
+    }
+    boolean hasExpired =
+        leased != null && leased.isValid() && !plan.skips(Skip.LEASES) && mayHaveExpired(leased);
+    expiredKeys += hasExpired ? 1 : 0;
+    return hasExpired;
+  }
+
+  private boolean mayHaveExpired(LeasedKey key) {
+    return plan.index().recordedTtl(key) <= Instant.now().getEpochSecond() - manifest.time();
+  }
+
+  /**
+   * Checks the range, and describes the result.
+   *
+   * @param isAsPlanned the result of {@link LeaseRestorer#run}
+   * @throws OwnershipLostException if it has changed, but another command has taken over
+   * @throws RsmException if it has changed
+   */
+  String finish(boolean isAsPlanned) throws InterruptedException {
+    owner.reportTo(null);
+    if (isAsPlanned && audit != null && audit.holdsUpTo(RevisionPlan.revision(etcd, standby))) {
+      return summary(plan.leases().keys().size() - expiredKeys, expiredKeys);
+    }
+    LeasedKeys found = new LeasedKeys();
+    new LeaseReader(etcd, standby, plan.limits()).readAll(found::add, progress);
+    long missing = manifest.leased().keys() - found.finished.keys();
+    // The values of expired keys are unknown, so after an expiry only the keys can be counted.
+    if (missing > 0 ? missing > found.mayHaveExpired : !found.finished.equals(manifest.leased())) {
+      failOn(describe("with their lease", found.finished.keys(), manifest.leased().keys()));
+    }
+    failOn(comparePlainKeys());
+    return summary(found.attached, missing);
+  }
+
+  /** Sums up the keys that have a lease record. */
+  private final class LeasedKeys {
+    private Checksum finished = Checksum.EMPTY;
+    private long attached;
+    private long mayHaveExpired;
+
+    void add(LeasedKey key) {
+      boolean isAttached = key.state() == LeasedKey.State.ATTACHED;
+      if (isAttached || (plan.skips(Skip.LEASES) && key.isValid() && !key.isDeleted())) {
+        finished = finished.plus(key.hash());
+        attached += isAttached ? 1 : 0;
+      } else if (key.state() == LeasedKey.State.MISSING && mayHaveExpired(key)) {
+        mayHaveExpired++;
+      }
+    }
+  }
+
+  /** Returns how the plain keys differ from those at the fence, or null if they do not. */
+  private String comparePlainKeys() throws InterruptedException {
+    if (manifest.plain() != null) {
+      return compareWith(manifest.plain());
+    }
+    String difference = compareRevisions();
+    try {
+      // A key may have its old value again, or belong to the standby's own clients.
+      Checksum atFence = difference == null ? null : readChecksumAtFence();
+      return atFence == null ? difference : compareWith(atFence);
+    } catch (HistoryUnavailableException e) {
+      return difference;
+    }
+  }
+
+  private String compareWith(Checksum atFence) throws InterruptedException {
+    Checksum now = plan.readPlainKeys(0).checksum();
+    return now.equals(atFence) ? null : describe(PLAIN, now.keys(), atFence.keys());
+  }
+
+  /** Returns null if it cannot tell which keys were plain, because a leased key is gone. */
+  private Checksum readChecksumAtFence() throws InterruptedException {
+    if (Iterables.size(plan.leases().all()) != manifest.leased().keys()) {
+      return null;
+    }
+    Page.Reader keys =
+        plan.keysExcept(plan.index()::isLeased, manifest.fence(), /* keysOnly= */ false);
+    return PlainKeys.read(keys, standby, 0, 0).checksum();
+  }
+
+  /** The keys are unchanged if they are as many as at the fence, and none was written since. */
+  private String compareRevisions() throws InterruptedException {
+    Page.Reader reader = plan.keysExcept(plan.index()::isLeased, 0, /* keysOnly= */ true);
+    long keys = 0;
+    boolean isWritten = false;
+    Page page;
+    do {
+      page = reader.next();
+      for (Page.Item key : page.items()) {
+        boolean isOwn = standby.isOwnKey().test(key);
+        keys += isOwn && key.created() > manifest.fence() ? 0 : 1;
+        isWritten |= !isOwn && key.revision() > manifest.fence();
+      }
+    } while (!page.last());
+    return isWritten || keys != manifest.plainKeys()
+        ? describe(PLAIN, keys, manifest.plainKeys())
+        : null;
+  }
+
+  private void failOn(String difference) throws InterruptedException {
     if (difference != null) {
       owner.commit("checking the owner of the promotion", List.of());
       throw RsmException.fatal(
@@ -81,18 +248,20 @@ final class Verification {
                   + " out who else writes to the standby, and check its keys. %s")
               .formatted(difference, Skip.VERIFICATION.advice()));
     }
+  }
+
+  private String summary(long attached, long expired) {
     return String.format(
         Locale.ROOT,
         "verified: %,d keys are as at the fence, %,d of them with a lease%s",
-        plain.keys() + leased.keys(),
-        found.finished().size(),
-        missing == 0 ? "" : String.format(Locale.ROOT, "; %,d more have expired", missing));
+        manifest.plainKeys() + manifest.leased().keys() - expired,
+        attached,
+        expired == 0 ? "" : String.format(Locale.ROOT, "; %,d more have expired", expired));
   }
 
-  private static String describe(String kind, Checksum now, Checksum atFence) {
-    return now.keys() == atFence.keys()
-        ? String.format(Locale.ROOT, "some of the %,d keys %s differ", now.keys(), kind)
-        : String.format(
-            Locale.ROOT, "there are %,d keys %s instead of %,d", now.keys(), kind, atFence.keys());
+  private static String describe(String kind, long now, long atFence) {
+    return now == atFence
+        ? String.format(Locale.ROOT, "some of the %,d keys %s differ", now, kind)
+        : String.format(Locale.ROOT, "there are %,d keys %s instead of %,d", now, kind, atFence);
   }
 }

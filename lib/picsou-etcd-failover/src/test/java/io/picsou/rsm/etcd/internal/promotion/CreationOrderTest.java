@@ -2,8 +2,10 @@ package io.picsou.rsm.etcd.internal.promotion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.lease.KeyLease;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
@@ -13,52 +15,71 @@ class CreationOrderTest {
   private static LeasedKey key(String name, long atSource, long atStandby) {
     return new LeasedKey(
         ByteString.copyFromUtf8(name),
-        ByteString.EMPTY,
+        LeasedKey.State.PENDING,
+        null,
+        0,
+        0,
         new KeyLease(atSource, atSource),
         atStandby,
         atStandby);
   }
 
+  private static CreationOrder order(List<LeasedKey> keys) {
+    return CreationOrder.of(keys, key -> 60);
+  }
+
+  @Test
+  void directoriesWithAShortLeaseComeLast() {
+    List<LeasedKey> keys = new ArrayList<>(List.of(key("lock/b", 1, 5), key("lock/a", 2, 5)));
+    IntStream.range(0, 300).forEach(i -> keys.add(key("events/" + i, 10 + i, 5)));
+    assertThat(CreationOrder.of(keys, key -> key.equals(keys.get(1)) ? 15 : 3_600).rounds())
+        .flatMap(CreationOrder.Round::keys)
+        .hasSize(302)
+        .endsWith(keys.get(0), keys.get(1));
+  }
+
   @Test
   void keysThatAreInOrderStay() {
-    assertThat(CreationOrder.of(List.of(key("l/a", 9, 4), key("l/b", 7, 3))).recreated()).isEmpty();
+    assertThat(order(List.of(key("l/a", 9, 4), key("l/b", 7, 3))).recreated()).isEmpty();
   }
 
   @Test
   void keysThatWereCopiedTogetherAreCreatedOneByOne() {
     LeasedKey second = key("l/a", 9, 3);
     LeasedKey first = key("l/b", 7, 3);
-    CreationOrder order = CreationOrder.of(List.of(second, first));
+    CreationOrder order = order(List.of(second, first));
     assertThat(order.recreated()).containsExactly(first, second);
-    assertThat(order.rounds()).containsExactly(List.of(first), List.of(second));
+    assertThat(order.rounds())
+        .map(CreationOrder.Round::keys)
+        .containsExactly(List.of(first), List.of(second));
   }
 
   @Test
   void aDeletedKeyIsCreatedEvenIfItIsAlone() {
-    assertThat(CreationOrder.of(List.of(key("l/a", 9, 0))).recreated()).hasSize(1);
+    assertThat(order(List.of(key("l/a", 9, 0))).recreated()).hasSize(1);
   }
 
   @Test
   void manyElectionsShareRounds() {
     List<LeasedKey> keys =
         IntStream.range(0, 3_000).mapToObj(i -> key(i / 3 + "/" + i, 10 + i, 5)).toList();
-    assertThat(CreationOrder.of(keys).rounds()).hasSize(3).allMatch(round -> round.size() == 1_000);
+    assertThat(order(keys).rounds()).hasSize(3).allMatch(round -> round.keys().size() == 1_000);
   }
 
   @Test
   void aLargeDirectoryTakesABoundedNumberOfRounds() {
     List<LeasedKey> keys =
         IntStream.range(0, 3_000).mapToObj(i -> key("hosts/" + i, 10 + i, 5)).toList();
-    List<List<LeasedKey>> rounds = CreationOrder.of(keys).rounds();
+    List<CreationOrder.Round> rounds = order(keys).rounds();
     assertThat(rounds).hasSize(CreationOrder.EXACT_POSITIONS + 1);
-    assertThat(rounds.stream().flatMap(List::stream).toList()).isEqualTo(keys);
+    assertThat(rounds).flatMap(CreationOrder.Round::keys).isEqualTo(keys);
+    assertThat(Iterables.getLast(rounds).write()).isEqualTo(CreationOrder.Write.CREATE_IN_ORDER);
   }
 
   @Test
   void aMissingTtlIsThatOfTheDirectoryOrTheDefault() {
     List<LeasedKey> keys = List.of(key("a/1", 1, 1), key("a/2", 2, 1), key("b/1", 3, 1));
-    RecordedLeases leases =
-        RecordedLeases.of(keys, Map.of(1L, 20L, 99L, 5L), 0, List.of(), List.of());
+    RecordedLeases leases = RecordedLeases.of(keys, Map.of(1L, 20L, 99L, 5L), 0, List.of());
     assertThat(leases.ttls()).isEqualTo(Map.of(1L, 20L, 2L, 20L, 3L, 60L));
     assertThat(leases.estimated()).isEqualTo(2);
   }

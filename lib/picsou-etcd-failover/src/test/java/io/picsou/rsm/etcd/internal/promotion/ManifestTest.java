@@ -17,6 +17,17 @@ class ManifestTest {
     Manifest manifest =
         new Manifest(number, number / 2, new Checksum(number / 3, sum), new Checksum(1, ~sum));
     assertThat(Manifest.decode(manifest.encode())).isEqualTo(manifest);
+    Manifest counted = new Manifest(number, number / 2, number / 3, null, new Checksum(1, sum));
+    assertThat(Manifest.decode(counted.encode())).isEqualTo(counted);
+  }
+
+  @Test
+  void theVersionSaysWhetherThePlainKeysHaveAChecksum() {
+    assertThat(Manifest.decode(copyFromUtf8("v1 fence=7 time=9 plain=2:1f leased=0:0")))
+        .isEqualTo(new Manifest(7, 9, new Checksum(2, 31), Checksum.EMPTY));
+    assertThat(Manifest.decode(copyFromUtf8("v2 fence=7 time=9 plain=2 leased=0:0")))
+        .isEqualTo(new Manifest(7, 9, 2, null, Checksum.EMPTY));
+    assertThat(Manifest.decode(copyFromUtf8("v1 fence=7 time=9 plain=2 leased=0:0"))).isNull();
   }
 
   @Property(seed = "1")

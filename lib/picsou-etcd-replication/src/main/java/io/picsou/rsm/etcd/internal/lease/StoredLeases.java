@@ -38,8 +38,13 @@ public final class StoredLeases {
 
   /** Creates an empty instance without contacting etcd. */
   public StoredLeases(LeaseKeys layout, KeyPages pages) {
+    this(layout, pages, layout.prefix());
+  }
+
+  /** Creates an instance that reads only the keys with a prefix, such as the TTL tables. */
+  public StoredLeases(LeaseKeys layout, KeyPages pages, ByteString prefix) {
     this.layout = layout;
-    KeyIntervals keys = KeyIntervals.ofPrefixes(List.of(layout.prefix()));
+    KeyIntervals keys = KeyIntervals.ofPrefixes(List.of(prefix));
     this.reader = pages.at(CURRENT_REVISION, keys, /* keysOnly= */ false);
   }
 

@@ -42,6 +42,11 @@ public record MirrorKeys(ByteString prefix) {
     return directory("history/").concat(prefix);
   }
 
+  /** Returns the key of the {@link RevisionFloor}. */
+  public ByteString floor() {
+    return directory("floor/").concat(prefix);
+  }
+
   private static ByteString directory(String name) {
     return ReservedKeys.MIRRORS.concat(ByteString.copyFromUtf8("picsou/" + name));
   }

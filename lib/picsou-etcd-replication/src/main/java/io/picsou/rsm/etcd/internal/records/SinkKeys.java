@@ -177,6 +177,11 @@ public record SinkKeys(String prefix, String log) {
     return new SinkKeys(prefix, "").role();
   }
 
+  /** Returns the key of the {@link RevisionFloor}. */
+  public ByteString floor() {
+    return key("floor/");
+  }
+
   private ByteString key(String kind) {
     return ByteString.copyFromUtf8(prefix + kind + log);
   }

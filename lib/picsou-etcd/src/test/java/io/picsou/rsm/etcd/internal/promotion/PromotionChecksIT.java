@@ -408,7 +408,15 @@ class PromotionChecksIT {
     Standby plain = standby();
     Standby near =
         new Standby(
-            plain.config(), plain.checkpointKey(), plain.scope(), 10, 10, 0, 9_000, key -> false);
+            plain.config(),
+            plain.checkpointKey(),
+            plain.scope(),
+            10,
+            10,
+            0,
+            9_000,
+            0,
+            key -> false);
     assertThat(Pair.readiness(near)).anyMatch(line -> line.contains("(source 9,000,"));
     Standby far =
         new Standby(
@@ -419,6 +427,7 @@ class PromotionChecksIT {
             10,
             0,
             9_000_000,
+            0,
             key -> false);
     assertThat(Pair.readiness(far))
         .anyMatch(line -> line.contains("empty writes"))

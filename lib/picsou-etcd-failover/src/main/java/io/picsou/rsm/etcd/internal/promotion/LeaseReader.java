@@ -1,0 +1,129 @@
+package io.picsou.rsm.etcd.internal.promotion;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.lease.KeyLease;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
+import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
+import io.picsou.rsm.etcd.internal.lease.StoredLeases;
+import io.picsou.rsm.etcd.internal.scan.KeyCount;
+import io.picsou.rsm.etcd.internal.scan.ProgressListener;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.keys.KeyPages;
+import io.picsou.rsm.etcd.keys.Page;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/**
+ * Reads lease records together with the keys that they describe, and keeps neither. Not
+ * thread-safe.
+ */
+final class LeaseReader {
+  private final KvClient etcd;
+  private final Standby standby;
+  private final LeaseKeys layout;
+  private final KeyReader keys;
+  private final KeyPages pages;
+  private final LeaseIds ids;
+
+  private record Stored(ByteString key, LeaseRecord record, long revision) {}
+
+  LeaseReader(KvClient etcd, Standby standby, RequestLimits limits) throws InterruptedException {
+    this.etcd = etcd;
+    this.standby = standby;
+    this.layout = standby.leaseKeys();
+    this.keys = new KeyReader(etcd, limits);
+    this.pages = new KeyPages(next -> etcd.range("reading lease records", next.get()));
+    this.ids = LeaseIds.read(etcd, standby);
+  }
+
+  /** Returns the recorded TTLs in seconds, by the lease IDs of the source. */
+  Map<Long, Long> readTtls() throws InterruptedException {
+    Map<Long, Long> ttls = new HashMap<>();
+    new StoredLeases(layout, pages, layout.tables()).read().tables().values().forEach(ttls::putAll);
+    return ttls;
+  }
+
+  long countRecords() throws InterruptedException {
+    return KeyCount.of(etcd, records(), 0);
+  }
+
+  private KeyIntervals records() {
+    return KeyIntervals.ofPrefixes(List.of(layout.records()));
+  }
+
+  /** Reads all keys of the range that have a record. */
+  void readAll(Consumer<LeasedKey> consumer, ProgressListener progress)
+      throws InterruptedException {
+    Page.Reader reader =
+        pages.at(
+            0,
+            records(),
+            /* keysOnly= */ false,
+            layout.records().size(),
+            standby.scope()::contains);
+    long done = 0;
+    Page page;
+    do {
+      page = reader.next();
+      readKeys(
+          page.items().stream()
+              .map(
+                  each ->
+                      new Stored(each.suffix(), LeaseRecord.decode(each.value()), each.revision()))
+              .toList(),
+          consumer);
+      done += page.items().size();
+      progress.onProgress("reading leased keys", done, done + pages.keysLeft());
+    } while (!page.last());
+  }
+
+  /** Reads those of the given keys that have a record. */
+  void read(List<ByteString> names, Consumer<LeasedKey> consumer) throws InterruptedException {
+    List<Stored> records = new ArrayList<>();
+    keys.read(
+        names,
+        layout::record,
+        (name, found) ->
+            records.add(
+                new Stored(name, LeaseRecord.decode(found.getValue()), found.getModRevision())));
+    readKeys(records, consumer);
+  }
+
+  private void readKeys(List<Stored> records, Consumer<LeasedKey> consumer)
+      throws InterruptedException {
+    keys.read(
+        records.stream().filter(each -> each.record() != null).toList(),
+        Stored::key,
+        (stored, key) -> consumer.accept(combine(stored, key)));
+  }
+
+  private LeasedKey combine(Stored stored, KeyValue key) {
+    KeyLease lease = stored.record().lease();
+    ByteString value = key.getVersion() > 0 ? key.getValue() : stored.record().savedValue();
+    LeasedKey.State state = LeasedKey.State.PENDING;
+    if (value == null) {
+      state = LeasedKey.State.MISSING;
+      value = ByteString.EMPTY;
+    } else if (key.getModRevision() > stored.revision()) {
+      state = LeasedKey.State.STALE;
+    } else if (key.getLease() != 0 && key.getLease() == ids.newId(lease.id())) {
+      state = LeasedKey.State.ATTACHED;
+    }
+    // A substring would keep the whole name of the record in memory.
+    ByteString name = ByteString.copyFrom(stored.key().asReadOnlyByteBuffer());
+    return new LeasedKey(
+        name,
+        state,
+        value,
+        value.size(),
+        Checksum.hash(name, value),
+        lease,
+        key.getCreateRevision(),
+        key.getModRevision());
+  }
+}

@@ -1,0 +1,42 @@
+package io.picsou.rsm.etcd.internal.records;
+
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RequestOp;
+import io.picsou.rsm.etcd.EtcdCaller;
+import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Records that all keys of a target's range have mod revisions above a floor, as they do if it was
+ * bumped while it was empty. A promotion then knows without reading them that none has to be
+ * written again. Mod revisions only rise, so the record stays true whoever writes later. The stored
+ * form is {@code v1 keys=5d0c1f3a above=1000000000001}.
+ *
+ * @param key the key of the record
+ * @param keys the range. The record does not apply to any other
+ */
+public record RevisionFloor(ByteString key, KeyIntervals keys) {
+  private static final Pattern FORM = Pattern.compile("v1 keys=([0-9a-f]{8}) above=(\\d{1,18})");
+
+  /** Returns the operation that stores a floor. */
+  public RequestOp put(long floor) {
+    return Requests.put(
+        key, ByteString.copyFromUtf8("v1 keys=" + keys.digest() + " above=" + floor));
+  }
+
+  /** Reads the floor, which is 0 if none is recorded. */
+  public long read(EtcdCaller etcd) throws InterruptedException {
+    return parse(etcd.get("reading the revision floor", key, 0));
+  }
+
+  long parse(KeyValue stored) {
+    Matcher form = FORM.matcher(stored.getValue().toStringUtf8());
+    long floor =
+        form.matches() && form.group(1).equals(keys.digest()) ? Long.parseLong(form.group(2)) : 0;
+    // A record that is not itself above its floor was copied from another cluster.
+    return floor < stored.getModRevision() ? floor : 0;
+  }
+}
