@@ -8,8 +8,11 @@ import io.picsou.cli.process.ProgressOutput;
 import io.picsou.cli.process.Time;
 import io.picsou.cli.rest.RestLogin;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.failover.ScopeCheck;
+import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.failover.SiteStatus;
 import io.picsou.rsm.etcd.internal.failover.StandbyHistory;
+import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
 import io.picsou.rsm.etcd.mirror.MirrorCheck;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -44,6 +47,9 @@ final class PairVerifyCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
+  /** It prints to standard error, so that standard output has only the result. */
+  private ProgressOutput progress;
+
   private MirrorCheck comparison;
   private long differing;
   private long keysAtProgress = -1;
@@ -53,16 +59,24 @@ final class PairVerifyCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     Pair pair = file.read();
     PrintWriter out = spec.commandLine().getOut();
-    try (PairSession session =
-        new PairSession(
-            pair, new RestLogin().security(), ProgressOutput.silent(), Duration.ZERO, null)) {
+    try (ProgressOutput err = ProgressOutput.start(spec.commandLine().getErr());
+        PairSession session =
+            new PairSession(
+                pair, new RestLogin().security(), ProgressOutput.silent(), Duration.ZERO, null)) {
+      progress = err;
       session.contactEtcd();
       SplitCheck.require(pair, null);
       ConnectMirror link = direction(pair, session);
+      Site primary = session.site(link, link.from());
+      Site standby = session.site(link, link.to());
+      new ScopeCheck(primary, standby).require().ifPresent(progress::say);
+      if (!ClusterWatch.isAllowed(primary.etcd())) {
+        progress.say(
+            "Not checked: the digest of the history, because this user may not read all keys of %s."
+                .formatted(primary.name()));
+      }
       Optional<String> divergence =
-          new StandbyHistory(
-                  session.site(link, link.from()), session.site(link, link.to()), session)
-              .findDivergence(/* comparesKeys= */ false);
+          new StandbyHistory(primary, standby, session).findDivergence(/* comparesKeys= */ false);
       divergence.ifPresent(out::println);
       compare(session, link, out);
       return differing == 0 && divergence.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
@@ -108,6 +122,7 @@ final class PairVerifyCommand implements Callable<Integer> {
             out.println(difference);
             differing++;
           });
+      check.notes().forEach(progress::say);
       out.printf(
           "%d of %d keys differ between %s and revision %d of %s.%n",
           differing, check.keys(), link.to(), check.revision(), link.from());
@@ -122,6 +137,7 @@ final class PairVerifyCommand implements Callable<Integer> {
 
   private boolean hasStalled() {
     if (comparison.keys() != keysAtProgress) {
+      progress.onProgress("comparing keys", comparison.percent(), 100);
       keysAtProgress = comparison.keys();
       progressedAt = Time.SYSTEM.now();
     }

@@ -163,6 +163,7 @@ public final class MirrorCommand implements Callable<Integer> {
             out.println(difference);
             different.incrementAndGet();
           });
+      comparison.notes().forEach(spec.commandLine().getErr()::println);
       out.printf(
           "%d of %d keys differ at revision %d of the source%n",
           different.get(), comparison.keys(), comparison.revision());

@@ -121,11 +121,16 @@ class FailoverCommandIT {
       primary.put("/gone", "1");
       clients.writeTo(a);
       operator.connect(0, "start", "a", "b");
-      assertThat(operator.connect(0, "verify")).startsWith("0 of ");
+      assertThat(operator.connect(0, "verify")).containsPattern("(?m)^0 of ");
       standby.delete("/gone");
       standby.put("/extra", "1");
       assertThat(operator.connect(1, "verify"))
           .contains("/gone is missing", "/extra is in the target only", "2 of ");
+      String settings = Files.readString(pair);
+      Files.writeString(pair, settings + "etcd.include.prefixes=/misspelled/\n");
+      assertThat(operator.connect(1, "verify")).contains("no key has the prefix /misspelled/");
+      Files.writeString(pair, settings + "etcd.include.prefixes=client/\n");
+      assertThat(operator.connect(0, "verify")).contains("Not checked: any other keys");
     }
   }
 

@@ -111,7 +111,8 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
     return requests.repeated();
   }
 
-  private RangeResponse page(Supplier<RangeRequest> next) throws InterruptedException {
+  /** Reads a page of a scan, and then leaves the cluster some time for other clients. */
+  RangeResponse page(Supplier<RangeRequest> next) throws InterruptedException {
     long start = System.nanoTime();
     RangeResponse response = range("reading keys", next);
     Thread.sleep(throttle.pauseAfter(System.nanoTime() - start).toMillis());

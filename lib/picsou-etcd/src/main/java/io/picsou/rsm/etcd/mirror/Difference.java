@@ -10,7 +10,9 @@ public record Difference(String key, Kind kind) {
   public enum Kind {
     MISSING("is missing in the target"),
     EXTRA("is in the target only"),
-    OTHER_VALUE("has another value in the target");
+    OTHER_VALUE("has another value in the target"),
+    OTHER_LEASE("would not get the source's lease in a promotion of the target"),
+    INCONSISTENT("differs between the members of the target");
 
     private final String text;
 

@@ -6,27 +6,38 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.failover.Standbys;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.readiness.SinkPosition;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.scan.KeyCount;
 import io.picsou.rsm.etcd.internal.scan.MergeCursor;
+import io.picsou.rsm.etcd.internal.scan.ResumingComparison;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.KeyText;
+import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CancellationException;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Compares both clusters key by key. It reads the source at the revision in the target's
  * checkpoint, so the result is exact even while the mirror runs. It also finds what other clients
- * have written to the target.
+ * have written to the target, leases that a promotion would not restore, and keys in which the
+ * target's members differ.
  *
  * <p>The target may be written by a mirror, or by a sink with the default {@code
  * etcd.applied.prefix}. If a cluster compacts the revision that is being read, the comparison
@@ -54,13 +65,30 @@ public final class MirrorCheck implements AutoCloseable {
   private final MirrorContext context;
   private final ClusterClient source;
   private final ClusterClient target;
+  private final MemberCheck members;
+  private final KeyPages targetPages = new KeyPages(this::readFromAllMembers);
+  private final KeyPages recordPages = new KeyPages(this::readFromAllMembers);
+
+  /**
+   * The keys ahead of the comparison in which, or in whose records, the target's members differ.
+   */
+  private final NavigableSet<ByteString> inconsistent = new TreeSet<>(KeyInterval.ORDER);
 
   /** The source revision that the target has reached. */
   private volatile long revision;
 
   private long targetRevision;
-  private ByteString nextSuffix = ByteString.EMPTY;
   private long keys;
+  private int percent;
+  private long unrecordedLeases;
+  private List<String> notes = List.of();
+
+  /** The keys of the sink whose checkpoint is compared, or null for a mirror. */
+  private SinkKeys sinkKeys;
+
+  private LeaseKeys leaseKeys;
+  private long leasesRecordedAfter;
+  private LeaseCheck leases;
 
   /**
    * Creates a comparison.
@@ -89,12 +117,15 @@ public final class MirrorCheck implements AutoCloseable {
       MirrorSettings settings, KeyIntervals keys, ByteString sinkCheckpoint, BooleanSupplier stop) {
     settings.check();
     this.range = settings.range();
-    this.sourceKeys = keys.within(KeyInterval.ofPrefix(range.prefix()));
-    this.targetKeys = keys.within(KeyInterval.ofPrefix(range.toPrefix()));
+    KeyIntervals replicated =
+        keys.without(ReservedKeys.of(EtcdConfig.DEFAULT_APPLIED_PREFIX).prefixes());
+    this.sourceKeys = replicated.within(KeyInterval.ofPrefix(range.prefix()));
+    this.targetKeys = replicated.within(KeyInterval.ofPrefix(range.toPrefix()));
     this.sinkCheckpoint = sinkCheckpoint;
     this.context = new MirrorContext(stop, line -> {});
     this.source = new ClusterClient(settings.source(), context, range.prefix());
     this.target = new ClusterClient(settings.target(), context, range.toPrefix());
+    this.members = new MemberCheck(settings.target().config(), context);
   }
 
   /**
@@ -106,10 +137,19 @@ public final class MirrorCheck implements AutoCloseable {
    */
   public void run(Consumer<Difference> differences) throws InterruptedException {
     awaitRevisions();
+    ResumingComparison comparison =
+        new ResumingComparison(
+            (at, from) -> source.pages(sourceKeys, at, from, range::containsSuffix),
+            this::openTarget,
+            KeyCount.of(source, sourceKeys, CURRENT_REVISION),
+            (activity, done, total) -> percent = (int) (100 * done / Math.max(done + 1, total)));
     long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       long before = keys;
-      if (compare(revision, differences) || compare(CURRENT_REVISION, differences)) {
+      if (compare(comparison, revision, differences)
+          || compare(comparison, CURRENT_REVISION, differences)) {
+        reportInconsistent(inconsistent, differences);
+        notes = collectNotes();
         return;
       }
       if (keys > before) {
@@ -128,6 +168,26 @@ public final class MirrorCheck implements AutoCloseable {
     return keys;
   }
 
+  /** About which percentage of the keys was compared. */
+  public int percent() {
+    return percent;
+  }
+
+  /** Returns sentences about what {@link #run} could not check, and about members that differ. */
+  public List<String> notes() {
+    return notes;
+  }
+
+  private List<String> collectNotes() throws InterruptedException {
+    List<String> all = new ArrayList<>(members.notes());
+    if (unrecordedLeases > 0) {
+      all.add(
+          "Not checked: the leases of %d keys. They are not replicated, or not yet, or this user may not read their records."
+              .formatted(unrecordedLeases));
+    }
+    return List.copyOf(all);
+  }
+
   /** The revision of the source that was compared last. */
   public long revision() {
     return revision;
@@ -143,6 +203,14 @@ public final class MirrorCheck implements AutoCloseable {
     for (String why = readRevisions(); why != null; why = readRevisions()) {
       pause(deadline, why);
     }
+    leaseKeys =
+        LeaseKeys.of(
+            sinkKeys == null ? range.stateKeys().checkpoint() : sinkKeys.checkpoint(),
+            EtcdConfig.DEFAULT_APPLIED_PREFIX);
+    leasesRecordedAfter =
+        sinkKeys == null
+            ? LeaseCheck.recordedAfter(target, leaseKeys)
+            : LeaseCheck.recordedAfter(target, leaseKeys, source, sinkKeys, revision);
   }
 
   /**
@@ -160,7 +228,10 @@ public final class MirrorCheck implements AutoCloseable {
       String problem = readSinkRevision(response.getKvsList());
       // A source that has gone back in time is compared as it is, which names the keys that it has
       // lost.
-      revision = Math.min(revision, source.header().getRevision());
+      revision =
+          Math.min(
+              revision,
+              source.range("reading the current revision", key).getHeader().getRevision());
       return problem;
     }
     KeyValue stored = Requests.firstKey(response);
@@ -174,6 +245,7 @@ public final class MirrorCheck implements AutoCloseable {
       throw RsmException.fatal(
           "the mirror is still copying: wait for it, or run it with --until-synced");
     }
+    sinkKeys = null;
     revision = checkpoint.revision().revision();
     return checkpoint.partial()
         ? "the target has only a part of a large transaction, and no mirror is running"
@@ -207,7 +279,7 @@ public final class MirrorCheck implements AutoCloseable {
               : "several sinks write to the target, but only a single log can be compared");
     }
     ByteString log = checkpoints.get(0).getKey().substring(APPLIED_PREFIX.size());
-    SinkKeys sinkKeys = new SinkKeys(EtcdConfig.DEFAULT_APPLIED_PREFIX, log.toStringUtf8());
+    sinkKeys = new SinkKeys(EtcdConfig.DEFAULT_APPLIED_PREFIX, log.toStringUtf8());
     try {
       SinkPosition position =
           SinkPosition.read(
@@ -225,45 +297,88 @@ public final class MirrorCheck implements AutoCloseable {
   }
 
   /** Continues after the last key that was compared, and returns whether it has reached the end. */
-  private boolean compare(long sourceRevision, Consumer<Difference> differences)
+  private boolean compare(
+      ResumingComparison comparison, long sourceRevision, Consumer<Difference> differences)
       throws InterruptedException {
-    try {
-      return compareKeys(sourceRevision, differences);
-    } catch (HistoryUnavailableException e) {
-      return false;
-    }
+    ResumingComparison.Visitor visitor =
+        key -> {
+          context.checkStopped();
+          if (sourceRevision == CURRENT_REVISION
+              && (key.sourceItem() == null || key.sourceItem().revision() > revision)) {
+            return false; // The key may have changed since the checkpoint.
+          }
+          Difference.Kind kind = kind(key);
+          ByteString name = range.targetKey(key.suffix());
+          reportInconsistent(inconsistent.headSet(name), differences);
+          kind = inconsistent.remove(name) ? Difference.Kind.INCONSISTENT : kind;
+          if (kind != null) {
+            differences.accept(new Difference(KeyText.of(name), kind));
+          }
+          keys++;
+          if (keys % PROGRESS_INTERVAL_KEYS == 0) {
+            context.recordCompared(PROGRESS_INTERVAL_KEYS, source.keysLeft());
+          }
+          return true;
+        };
+    return comparison.run(sourceRevision, targetRevision, visitor)
+        == ResumingComparison.End.FINISHED;
   }
 
-  private boolean compareKeys(long sourceRevision, Consumer<Difference> differences)
-      throws InterruptedException {
-    MergeCursor comparison =
-        new MergeCursor(
-            source.pages(sourceKeys, sourceRevision, nextSuffix, range::containsSuffix),
-            target.pages(targetKeys, targetRevision, nextSuffix, range::containsSuffix));
-    while (comparison.advance()) {
-      context.checkStopped();
-      if (sourceRevision == CURRENT_REVISION
-          && (comparison.sourceItem() == null || comparison.sourceItem().revision() > revision)) {
-        return false; // The key may have changed since the checkpoint.
-      }
-      if (!comparison.same()) {
-        String key = KeyText.of(range.targetKey(comparison.suffix()));
-        differences.accept(new Difference(key, kind(comparison)));
-      }
-      keys++;
-      if (keys % PROGRESS_INTERVAL_KEYS == 0) {
-        context.recordCompared(PROGRESS_INTERVAL_KEYS, source.keysLeft());
-      }
-      nextSuffix = KeyInterval.after(comparison.suffix());
-    }
-    return true;
+  /** Opens readers for the target's keys and for their lease records, and returns the former. */
+  private Page.Reader openTarget(long at, ByteString fromSuffix) {
+    ByteString records = leaseKeys.record(range.toPrefix());
+    leases =
+        new LeaseCheck(
+            open(recordPages, KeyIntervals.ofPrefixes(List.of(records)), records, at, fromSuffix),
+            leasesRecordedAfter);
+    return open(targetPages, targetKeys, range.toPrefix(), at, fromSuffix);
   }
 
-  private static Difference.Kind kind(MergeCursor comparison) {
-    if (comparison.targetValue() == null) {
+  private Page.Reader open(
+      KeyPages pages, KeyIntervals all, ByteString prefix, long at, ByteString fromSuffix) {
+    KeyIntervals remaining =
+        all.within(new KeyInterval(prefix.concat(fromSuffix), ByteString.EMPTY));
+    return pages.at(at, remaining, /* keysOnly= */ false, prefix.size(), range::containsSuffix);
+  }
+
+  private RangeResponse readFromAllMembers(Supplier<RangeRequest> next)
+      throws InterruptedException {
+    AtomicReference<RangeRequest> sent = new AtomicReference<>();
+    RangeResponse page =
+        target.page(
+            () -> {
+              sent.set(next.get());
+              return sent.get();
+            });
+    ByteString records = leaseKeys.records();
+    for (ByteString key : members.compare(sent.get(), page)) {
+      inconsistent.add(key.startsWith(records) ? key.substring(records.size()) : key);
+    }
+    return page;
+  }
+
+  /**
+   * Reports and removes keys that the comparison has not seen, because only other members have
+   * them.
+   */
+  private void reportInconsistent(Set<ByteString> names, Consumer<Difference> differences) {
+    names.forEach(
+        name -> differences.accept(new Difference(KeyText.of(name), Difference.Kind.INCONSISTENT)));
+    keys += names.size();
+    names.clear();
+  }
+
+  /** Returns null if the key does not differ. */
+  private Difference.Kind kind(MergeCursor key) throws InterruptedException {
+    if (key.targetValue() == null) {
       return Difference.Kind.MISSING;
     }
-    return comparison.sourceValue() == null ? Difference.Kind.EXTRA : Difference.Kind.OTHER_VALUE;
+    if (!key.same()) {
+      return key.sourceValue() == null ? Difference.Kind.EXTRA : Difference.Kind.OTHER_VALUE;
+    }
+    LeaseCheck.Verdict lease = leases.check(key.sourceItem(), key.targetItem());
+    unrecordedLeases += lease == LeaseCheck.Verdict.UNRECORDED ? 1 : 0;
+    return lease == LeaseCheck.Verdict.DIFFERENT ? Difference.Kind.OTHER_LEASE : null;
   }
 
   private void pause(long deadline, String reason) throws InterruptedException {
@@ -278,5 +393,6 @@ public final class MirrorCheck implements AutoCloseable {
   public void close() {
     source.close();
     target.close();
+    members.close();
   }
 }

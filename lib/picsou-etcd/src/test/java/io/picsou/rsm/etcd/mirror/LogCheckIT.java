@@ -7,21 +7,28 @@ import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.LogCopy;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Compares two clusters that connectors replicate through a log. */
 @Tag("slow")
 class LogCheckIT {
   @TempDir Path directory;
+
+  /** The notes of the last comparison. */
+  private List<String> notes;
 
   @Test
   void findsTheKeysThatDiffer() throws InterruptedException {
@@ -80,6 +87,63 @@ class LogCheckIT {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void findsALostLeaseIfLeasesAreReplicated(boolean leases) throws InterruptedException {
+    try (EtcdCluster from = EtcdCluster.start(directory.resolve("from"), 1);
+        EtcdCluster to = EtcdCluster.start(directory.resolve("to"), 1);
+        EtcdClient source = from.client(0);
+        EtcdClient target = to.client(0);
+        LogCopy copy =
+            new LogCopy(from, 0, to, EtcdConfig.LEASES, leases ? "auto" : "false").start()) {
+      source.put("k/plain", "1");
+      awaitEqual(source, target);
+      source.put("k/leader", "1", source.grant(900));
+      source.put("k/kept", "1", source.grant(900));
+      awaitEqual(source, target);
+      copy.close();
+      assertThat(differences(from, to)).isEmpty();
+      assertThat(notes)
+          .hasSize(leases ? 0 : 1)
+          .allMatch(note -> note.contains("the leases of 2 keys"));
+
+      target.put("k/leader", "1");
+      target.put("k/plain", "1", target.grant(900));
+      assertThat(differences(from, to))
+          .hasSize(leases ? 2 : 1)
+          .allMatch(line -> line.contains("lease"));
+    }
+  }
+
+  @Test
+  void findsADamagedMemberAndNamesOneThatIsDown() throws Exception {
+    try (EtcdCluster from = EtcdCluster.start(directory.resolve("from"), 1);
+        EtcdCluster to = EtcdCluster.start(directory.resolve("to"), 3);
+        EtcdClient source = from.client(0);
+        EtcdClient target = to.client(2);
+        LogCopy copy = new LogCopy(from, 0, to).start()) {
+      source.put("k/account", "balance-1000");
+      awaitEqual(source, target);
+      copy.close();
+      target.compact(target.revision()); // This makes the member commit its database.
+      to.kill(2);
+      assertThat(differences(from, to)).isEmpty();
+      assertThat(notes).singleElement().asString().contains("Not checked", to.endpoint(2));
+
+      try (Stream<Path> files = Files.walk(directory.resolve("to"))) {
+        Path database = files.filter(file -> file.endsWith("snap/db")).sorted().toList().get(2);
+        Files.writeString(
+            database,
+            Files.readString(database, StandardCharsets.ISO_8859_1)
+                .replace("balance-1000", "balance-0000"),
+            StandardCharsets.ISO_8859_1);
+      }
+      to.restart(2);
+      assertThat(differences(from, to))
+          .containsExactly("k/account differs between the members of the target");
+    }
+  }
+
   private static void awaitEqual(EtcdClient source, EtcdClient target) {
     Awaitility.await()
         .untilAsserted(
@@ -88,12 +152,12 @@ class LogCheckIT {
                     .isEqualTo(TwoClusters.data(source, "k/")));
   }
 
-  private static List<String> differences(EtcdCluster from, EtcdCluster to)
-      throws InterruptedException {
+  private List<String> differences(EtcdCluster from, EtcdCluster to) throws InterruptedException {
     MirrorSettings settings = new MirrorSettings(end(from), end(to), "", "", false);
     List<Difference> found = new ArrayList<>();
     try (MirrorCheck check = new MirrorCheck(settings, () -> false)) {
       check.run(found::add);
+      notes = check.notes();
     }
     return found.stream().map(Difference::toString).toList();
   }
