@@ -43,6 +43,17 @@ class ProgressOutputTest {
   }
 
   @Test
+  void showsThePercentageUntilTheActivityEnds() {
+    out.beginStep("promote");
+    out.onProgress("restoring leases", 1, 3);
+    pass(4);
+    out.onProgress("restoring leases", 3, 3);
+    pass(4);
+    assertThat(lines)
+        .containsExactly("  [4 s] restoring leases: 33%", "  [8 s] current step: promote");
+  }
+
+  @Test
   void isSilentDuringAQuestionAndAfterTheEnd() {
     assertThat(
             out.whileMuted(

@@ -99,7 +99,7 @@ final class PromotionCheck {
         planned ? RoleStore.header(observer.reachableSource()).getRevision() : 0,
         planned ? 0 : Math.max(revision, observed.highestSourceRevision()),
         // Only a scan can tell the standby's own keys from the others.
-        OwnKeys.areListed(target, checkpointKey) ? 0 : target.floor().read(target.etcd()),
+        OwnKeys.areListed(target, checkpointKey) ? 0 : target.readFloor(),
         OwnKeys.read(target, checkpointKey));
   }
 

@@ -118,17 +118,23 @@ public record Site(
     return isMirror() ? new MirrorKeys(root).scanned() : sinkKeys().scanned();
   }
 
-  RevisionFloor floor() {
-    return new RevisionFloor(
-        isMirror() ? new MirrorKeys(root).floor() : sinkKeys().floor(), replicatedKeys());
+  private RevisionFloor floor(KeyIntervals keys) {
+    return new RevisionFloor(isMirror() ? new MirrorKeys(root).floor() : sinkKeys().floor(), keys);
+  }
+
+  /**
+   * Reads the {@link RevisionFloor}. A sink does not know the scope, so it records one for all
+   * keys.
+   */
+  long readFloor() throws InterruptedException {
+    long floor = floor(replicatedKeys()).read(etcd);
+    return floor > 0 ? floor : floor(withScope(Scope.ALL).replicatedKeys()).read(etcd);
   }
 
   /** Records a {@link RevisionFloor} if it is the first one above the revision of the source. */
   void recordFloor(long floor, long sourceRevision) throws InterruptedException {
-    if (floor > sourceRevision && floor().read(etcd) <= sourceRevision) {
-      Requests.ifAllowed(
-          () ->
-              etcd.call("recording the revision floor", Requests.txn(List.of(floor().put(floor)))));
+    if (floor > sourceRevision && readFloor() <= sourceRevision) {
+      floor(replicatedKeys()).write(etcd, floor);
     }
   }
 

@@ -18,9 +18,12 @@ import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.PartialEntry;
+import io.picsou.rsm.etcd.internal.records.RevisionFloor;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
+import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.scan.KeyCount;
 import io.picsou.rsm.etcd.internal.timeline.DivergedException;
 import io.picsou.rsm.etcd.internal.timeline.HistoryGuard;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
@@ -80,6 +83,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
 
   private static final long UNKNOWN = -1;
 
+  /** An empty target with a lower revision than this was not bumped. */
+  private static final long MIN_BUMP = 1_000_000;
+
   private final KvClient target;
   private final SinkCheckpoint checkpoint;
 
@@ -101,6 +107,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private final SnapshotChunkApplier chunks;
   private final TwoWayConflictResolver conflictResolver;
   private final SinkReadiness readiness;
+  private final RevisionFloor floor;
   private final IdleCheckpointTimer idleTimer =
       new IdleCheckpointTimer(Duration.ofSeconds(1), Duration.ofHours(1));
 
@@ -116,6 +123,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private long yieldedSequence;
 
   private boolean hasReadLeases;
+
+  /** The revision of the target at which {@link #recordFloor} has last counted its keys. */
+  private long countedRevision;
 
   private final LinkId link;
 
@@ -140,6 +150,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     KeyIntervals scope = KeyIntervals.ALL.without(reserved.prefixes());
     SinkKeys sinkKeys = new SinkKeys(config.appliedPrefix(), rsmId);
     this.stateKey = sinkKeys.state();
+    this.floor = new RevisionFloor(sinkKeys.floor(), scope);
     this.writer =
         new CheckpointedWriter(
             target, config, checkpoint.key(), sinkKeys.scanned(), scope, timeout);
@@ -248,6 +259,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       requireOneCluster();
     }
     if (isChunk) {
+      recordFloor();
       flush();
       applyChunk(entry);
       return;
@@ -265,6 +277,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
         return;
       }
     }
+    recordFloor();
     ChangeSet changes = changesOf(entry);
     if (changes.leases().hasFact(SourceFact.TIME) && !acceptsHeartbeat()) {
       changes.leases().unsetFact(SourceFact.TIME);
@@ -292,6 +305,21 @@ public final class EtcdApplier implements StandbyApplier.Shared {
           "The sink does not fill an empty target, because " + split.get(), true, null);
     }
     isOneCluster = true;
+  }
+
+  /** Records before the first write that the target was bumped while it was empty. */
+  private void recordFloor() throws InterruptedException {
+    long revision = writer.revision();
+    if (writer.checkpoint().getVersion() == 0
+        && revision >= MIN_BUMP
+        && revision != countedRevision) {
+      // The record only saves time, so a failure must not keep the sink from its entry.
+      countedRevision = revision;
+      Long keys = Requests.ifAllowed(() -> KeyCount.of(target, floor.keys(), 0));
+      if (keys != null && keys == 0) {
+        floor.write(target, revision);
+      }
+    }
   }
 
   /**

@@ -2,10 +2,11 @@ package io.picsou.rsm.etcd.internal.records;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
-import io.etcd.jetcd.api.RequestOp;
+import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,15 +22,20 @@ import java.util.regex.Pattern;
 public record RevisionFloor(ByteString key, KeyIntervals keys) {
   private static final Pattern FORM = Pattern.compile("v1 keys=([0-9a-f]{8}) above=(\\d{1,18})");
 
-  /** Returns the operation that stores a floor. */
-  public RequestOp put(long floor) {
-    return Requests.put(
-        key, ByteString.copyFromUtf8("v1 keys=" + keys.digest() + " above=" + floor));
+  /** Stores a floor, unless the user may not write its key. */
+  public void write(EtcdCaller etcd, long floor) throws InterruptedException {
+    TxnRequest put = Requests.txn(List.of(Requests.put(key, encode(floor))));
+    Requests.ifAllowed(() -> etcd.call("recording the revision floor", put));
+  }
+
+  ByteString encode(long floor) {
+    return ByteString.copyFromUtf8("v1 keys=" + keys.digest() + " above=" + floor);
   }
 
   /** Reads the floor, which is 0 if none is recorded. */
   public long read(EtcdCaller etcd) throws InterruptedException {
-    return parse(etcd.get("reading the revision floor", key, 0));
+    KeyValue stored = Requests.ifAllowed(() -> etcd.get("reading the revision floor", key, 0));
+    return stored == null ? 0 : parse(stored);
   }
 
   long parse(KeyValue stored) {

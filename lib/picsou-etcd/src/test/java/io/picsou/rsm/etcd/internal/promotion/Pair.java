@@ -152,10 +152,15 @@ final class Pair implements AutoCloseable {
   /** Prepares a standby for clients as the owner of its promotion. */
   static boolean prepareClients(Standby standby, Consumer<String> out, Skip... skipped)
       throws InterruptedException {
+    return prepareClients(new Promotion(Set.of(skipped)), standby, out);
+  }
+
+  static boolean prepareClients(Promotion promotion, Standby standby, Consumer<String> out)
+      throws InterruptedException {
     while (true) {
       try (Ownership owner = new Ownership(standby.config(), standby.checkpointKey())) {
         if (owner.tryAcquire(List.of())) {
-          boolean ready = new Promotion(Set.of(skipped)).prepareClients(standby, owner, out);
+          boolean ready = promotion.prepareClients(standby, owner, out);
           owner.commit("ending the promotion", Promotion.cleanup(standby));
           return ready;
         }
