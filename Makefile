@@ -1,6 +1,6 @@
 # Targets for people and for continuous integration. `make test` is for every change, `make test-all` for releases.
 .NOTPARALLEL:
-.PHONY: test test-ci test-all soak check build dist format docs charts api install install-all images up down compose-check clean
+.PHONY: test test-ci test-all soak life-cycle check build dist format docs charts api install install-all images up down compose-check clean
 
 MVN := mvn -B -ntp
 
@@ -13,21 +13,29 @@ check:                   ## formatting, static analysis, Javadoc and ShellCheck,
 	$(MVN) -q clean
 	$(MVN) -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -T2 -Pchecks,sbom,release -DskipTests verify
 
-test-ci:                 ## the slow tests that CI runs: Testcontainers, the upgrade and Compose; needs root
+test-ci:                 ## the slow tests that CI runs: Testcontainers, the upgrade, the life cycle and Compose; needs root
 	scripts/install-engine.sh
-	scripts/with-containers.sh scripts/run-tests.sh test-ci -Dgroups=ci $(SLOW)
+	scripts/with-containers.sh scripts/run-tests.sh test-ci -Dgroups='ci & !newer-etcd' $(SLOW)
+	scripts/run-tests.sh test-ci-newer-etcd -Dgroups='ci & newer-etcd' $(NEWER_ETCD)
 	scripts/with-containers.sh scripts/compose.sh check
 
 test-all: install-all check  ## the checks and all tests, with fixed seeds; needs root
 	scripts/with-containers.sh scripts/test-all.sh $(SLOW) $(SIZES) $(if $(SEED),$(call seeds,$(SEED)))
 
 soak: install            ## the random tests with fresh seeds, to search for new bugs
-	scripts/run-tests.sh soak -Dgroups=seeded $(SIZES) $(call seeds,$(or $(SEED),$(shell date +%s)))
+	scripts/run-tests.sh soak -Dgroups='seeded & !newer-etcd' $(SIZES) $(FRESH_SEEDS)
+	$(MAKE) life-cycle
+
+life-cycle:              ## a real pair through STEPS random steps with a fresh seed, or through the steps of PLAN
+	scripts/run-tests.sh life-cycle -Dgroups='seeded & newer-etcd' $(NEWER_ETCD) $(FRESH_SEEDS) \
+	  -Dpicsou.steps=$(or $(STEPS),150) $(if $(PLAN),-Dpicsou.plan='$(PLAN)')
 
 # ALGORAND=FOLDER adds the tests with real Algorand blocks, and SEED=NUMBER repeats the random tests of an earlier run.
 SLOW := -Psbom $(if $(ALGORAND),-Dpicsou.algorand='$(ALGORAND)')
 SIZES := -Dpicsou.rounds=5 -Dpicsou.histories=1000
 seeds = -Dpicsou.first=$(1) -Dpicsou.seed=$(1)
+FRESH_SEEDS = $(call seeds,$(or $(SEED),$(shell date +%s)))
+NEWER_ETCD = -Dpicsou.etcd="$$(scripts/install-newer-etcd.sh)"
 
 build:                   ## jars and plugin archives, unpacked in build/plugins, without tests
 	$(MVN) -DskipTests package

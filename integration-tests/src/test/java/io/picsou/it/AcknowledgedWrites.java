@@ -1,13 +1,10 @@
 package io.picsou.it;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.rsm.etcd.internal.failover.RescueFile;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -15,7 +12,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * The puts and deletions that clients of a {@link FailoverRound} made and that must not be lost.
@@ -74,7 +70,7 @@ final class AcknowledgedWrites {
     lost.removeAll(content.values());
     Set<String> undone = new TreeSet<>(deletions.keySet());
     undone.retainAll(content.keySet());
-    for (RescueFile.Entry entry : rescued(directory)) {
+    for (RescueFile.Entry entry : RescueFiles.read(directory)) {
       if (entry.value() == null) {
         undone.remove(entry.key().toStringUtf8());
       } else {
@@ -83,22 +79,5 @@ final class AcknowledgedWrites {
     }
     assertThat(lost).as("acknowledged puts in no cluster and no rescue file").isEmpty();
     assertThat(undone).as("acknowledged deletions that were undone and not saved").isEmpty();
-  }
-
-  private static List<RescueFile.Entry> rescued(Path directory) throws IOException {
-    List<RescueFile.Entry> entries = new ArrayList<>();
-    try (Stream<Path> files = Files.list(directory)) {
-      for (Path file : files.filter(each -> each.toString().contains("picsou-rescue-")).toList()) {
-        // A killed command may leave half a line. It has overwritten nothing then.
-        String text = Files.readString(file, US_ASCII);
-        text.substring(0, text.lastIndexOf('\n') + 1)
-            .lines()
-            .skip(1)
-            .filter(line -> !line.equals(RescueFile.END))
-            .map(RescueFile.Entry::parse)
-            .forEach(entries::add);
-      }
-    }
-    return entries;
   }
 }

@@ -11,8 +11,8 @@ import java.util.List;
  * @param libs the directory with its jars
  * @param options more options for the JVM, such as {@code -Dname=value}
  */
-record KafkaJvm(Path libs, List<String> options) {
-  static final KafkaJvm USUAL = new KafkaJvm(TestFiles.kafkaLibs(), List.of());
+public record KafkaJvm(Path libs, List<String> options) {
+  public static final KafkaJvm USUAL = new KafkaJvm(TestFiles.kafkaLibs(), List.of());
 
   /** Returns a copy that also serves JMX on a local port. */
   KafkaJvm withJmx(int port) {
@@ -29,7 +29,7 @@ record KafkaJvm(Path libs, List<String> options) {
   }
 
   /** Returns the kit's JVM with a maximum heap such as 512m, unless the options set another. */
-  Jvm withHeap(String heap) {
+  public Jvm withHeap(String heap) {
     List<String> all = new ArrayList<>();
     all.addAll(List.of("-Xmx" + heap, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     all.add("-Dorg.slf4j.simpleLogger.showDateTime=true");

@@ -24,7 +24,7 @@ import org.apache.kafka.common.TopicPartition;
  * One Kafka process on loopback that is both the broker and the KRaft controller. Restarts keep
  * data and ports. Not thread-safe.
  */
-final class KafkaProcess implements AutoCloseable {
+public final class KafkaProcess implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(240);
   private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(60);
@@ -94,7 +94,8 @@ final class KafkaProcess implements AutoCloseable {
     signal(broker.process(0), name);
   }
 
-  static void signal(ServerProcess server, String name) throws IOException, InterruptedException {
+  public static void signal(ServerProcess server, String name)
+      throws IOException, InterruptedException {
     String pid = Long.toString(server.pid());
     if (new ProcessBuilder("kill", "-" + name, pid).start().waitFor() != 0) {
       throw new IOException(server.host().name() + " did not get SIG" + name);

@@ -8,16 +8,16 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 
 /** Repeats an action in its own thread until it is closed. */
-final class RepeatedAction implements AutoCloseable {
+public final class RepeatedAction implements AutoCloseable {
   /** One repetition. */
-  interface Action {
+  public interface Action {
     void run() throws Exception;
   }
 
   private final CountDownLatch closed = new CountDownLatch(1);
   private final FutureTask<Void> loop;
 
-  RepeatedAction(Duration pause, Action action) {
+  public RepeatedAction(Duration pause, Action action) {
     Callable<Void> repeat =
         () -> {
           do {
@@ -27,6 +27,13 @@ final class RepeatedAction implements AutoCloseable {
         };
     loop = new FutureTask<>(repeat);
     new Thread(loop, "repeated-action").start();
+  }
+
+  /** Fails if a repetition has failed. */
+  public void check() {
+    if (loop.isDone()) {
+      close();
+    }
   }
 
   /** Waits for the current repetition, and fails if any has failed. */

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Properties;
 
 /** Locates the build outputs that the tests run, and the directories to which tests may write. */
-final class TestFiles {
+public final class TestFiles {
   private TestFiles() {}
 
   /** The jars of a broker and a Connect worker. */
@@ -40,12 +40,12 @@ final class TestFiles {
   }
 
   /** The plugin archive of picsou-connect-source. */
-  static Path sourceArchive() {
+  public static Path sourceArchive() {
     return built("picsou.it.source-archive");
   }
 
   /** The plugin archive of picsou-connect-sink. */
-  static Path sinkArchive() {
+  public static Path sinkArchive() {
     return built("picsou.it.sink-archive");
   }
 
@@ -60,7 +60,7 @@ final class TestFiles {
   }
 
   /** The configuration of a side's worker in docker-compose.yml. */
-  static Properties exampleWorker(String side) {
+  public static Properties exampleWorker(String side) {
     Path file = examples().resolve("compose/worker.properties");
     try {
       Properties properties = new Properties();
@@ -74,7 +74,7 @@ final class TestFiles {
   /**
    * Returns an empty directory under target/ for one test class. Deletes the files of earlier runs.
    */
-  static Path workDirectory(Class<?> test) {
+  public static Path workDirectory(Class<?> test) {
     return emptyDirectory(test.getSimpleName());
   }
 
@@ -104,11 +104,11 @@ final class TestFiles {
   }
 
   /** Unpacks a plugin archive the way a Connect operator does, under {@code pluginPath}. */
-  static void unpack(Path archive, Path pluginPath) {
+  public static void unpack(Path archive, Path pluginPath) {
     Unchecked.run(() -> ConnectWorkers.unpack(archive, pluginPath));
   }
 
-  static void write(Path file, Properties properties) {
+  public static void write(Path file, Properties properties) {
     try {
       Files.createDirectories(file.getParent());
       try (Writer writer = Files.newBufferedWriter(file)) {

@@ -25,6 +25,7 @@ public final class CuttingProxy implements AutoCloseable {
   private final AtomicLong cuts = new AtomicLong();
   private final Random random;
   private volatile int cutAfterBytes;
+  private volatile boolean blocked;
 
   /** A client's connection, and the matching connection to the target. */
   @SuppressWarnings("ArrayRecordComponent") // The arrays are mutable cells.
@@ -67,6 +68,11 @@ public final class CuttingProxy implements AutoCloseable {
   /** Keeps the existing connections open, but stops forwarding their data. */
   public void freezeAll() {
     pairs.forEach(pair -> pair.frozen()[0] = true);
+  }
+
+  /** While the proxy is blocked, it freezes every connection that has data, also a new one. */
+  public void setBlocked(boolean blocked) {
+    this.blocked = blocked;
   }
 
   /** How many bytes have passed from the target to clients. */
@@ -118,7 +124,8 @@ public final class CuttingProxy implements AutoCloseable {
       InputStream in = from.getInputStream();
       OutputStream out = to.getOutputStream();
       for (int n = in.read(buffer); n >= 0; n = in.read(buffer)) {
-        if (pair.frozen()[0]) {
+        if (blocked || pair.frozen()[0]) {
+          pair.frozen()[0] = true;
           continue;
         }
         if (answers) {

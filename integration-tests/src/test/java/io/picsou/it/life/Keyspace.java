@@ -1,0 +1,79 @@
+package io.picsou.it.life;
+
+import com.google.common.collect.Maps;
+import com.google.common.collect.Sets;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.picsou.rsm.etcd.EtcdClient;
+import java.util.Map;
+import java.util.TreeMap;
+
+/**
+ * The keys of an etcd cluster at one revision, except for the ballast, read as
+ * docs/reference/stored-keys.md describes them.
+ */
+record Keyspace(long revision, Map<String, KeyValue> keys) {
+  private static final String APPLIED = "picsou/applied/";
+
+  static Keyspace read(EtcdClient client) {
+    Map<String, KeyValue> keys = new TreeMap<>();
+    RangeRequest request =
+        RangeRequest.newBuilder()
+            .setKey(EtcdClient.bytes("/"))
+            .setRangeEnd(EtcdClient.bytes("\0"))
+            .build();
+    RangeResponse response = client.member().kv().range(request);
+    response.getKvsList().forEach(each -> keys.put(each.getKey().toStringUtf8(), each));
+    return new Keyspace(response.getHeader().getRevision(), keys);
+  }
+
+  /** Returns the value of a key, or an empty string. */
+  String value(String key) {
+    return keys.getOrDefault(key, KeyValue.getDefaultInstance()).getValue().toStringUtf8();
+  }
+
+  Map<String, String> values(String prefix) {
+    return new TreeMap<>(
+        Maps.asMap(Sets.filter(keys.keySet(), key -> key.startsWith(prefix)), this::value));
+  }
+
+  /** Returns the keys that do not belong to Picsou. */
+  Map<String, String> clientValues() {
+    return values("/");
+  }
+
+  /** Returns the lease of each client key that has one. */
+  Map<String, Long> leases() {
+    Map<String, Long> leases =
+        new TreeMap<>(Maps.asMap(clientValues().keySet(), key -> keys.get(key).getLease()));
+    leases.values().removeIf(lease -> lease == 0);
+    return leases;
+  }
+
+  /** Returns the leases that a standby has recorded for its keys. */
+  Map<String, Long> recordedLeases(String log) {
+    Map<String, Long> leases = new TreeMap<>();
+    for (String key : clientValues().keySet()) {
+      KeyValue record = keys.get(APPLIED + "!leases/" + log + "/key/" + key);
+      if (record != null && record.getModRevision() >= keys.get(key).getModRevision()) {
+        leases.put(
+            key, Long.parseUnsignedLong(record.getValue().toStringUtf8().split("[ =]")[2], 16));
+      }
+    }
+    return leases;
+  }
+
+  /** Returns whether the cluster has a checkpoint of a log, and no fence. */
+  boolean follows(String log) {
+    return value(APPLIED + log).matches("[0-9]+");
+  }
+
+  boolean isCompleteCopyOf(String log) {
+    return follows(log) && value(APPLIED + "state/" + log).equals("v1 complete");
+  }
+
+  boolean isDemotedBy(String log) {
+    return value(APPLIED + "role/" + log).contains("role=demoted");
+  }
+}
