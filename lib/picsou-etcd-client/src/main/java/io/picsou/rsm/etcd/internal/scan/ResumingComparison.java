@@ -66,23 +66,32 @@ public final class ResumingComparison {
   /** Visits the remaining keys at the given revisions. The visitor may read these revisions too. */
   public End run(long sourceRevision, long targetRevision, Visitor visitor)
       throws InterruptedException {
-    MergeCursor keys =
-        new MergeCursor(
-            source.open(sourceRevision, nextSuffix), target.open(targetRevision, nextSuffix));
     try {
-      while (keys.advance()) {
-        if (!visitor.visit(keys)) {
-          return End.STOPPED;
-        }
-        nextSuffix = KeyInterval.after(keys.suffix());
-        sourceKeys += keys.takeCount();
-        progress.onProgress(ACTIVITY, sourceKeys, expectedKeys);
-      }
-      progress.onProgress(ACTIVITY, sourceKeys, sourceKeys);
-      return End.FINISHED;
+      return walk(sourceRevision, targetRevision, visitor);
     } catch (HistoryUnavailableException e) {
       return End.COMPACTED;
     }
+  }
+
+  /** Visits the remaining keys as they are now. It never returns {@link End#COMPACTED}. */
+  public End runAtCurrent(Visitor visitor) throws InterruptedException {
+    return walk(CURRENT_REVISION, CURRENT_REVISION, visitor);
+  }
+
+  private End walk(long sourceRevision, long targetRevision, Visitor visitor)
+      throws InterruptedException {
+    MergeCursor keys =
+        new MergeCursor(
+            source.open(sourceRevision, nextSuffix), target.open(targetRevision, nextSuffix));
+    boolean hasMore = keys.advance();
+    while (hasMore && visitor.visit(keys)) {
+      nextSuffix = KeyInterval.after(keys.suffix());
+      sourceKeys += keys.takeCount();
+      progress.onProgress(ACTIVITY, sourceKeys, expectedKeys);
+      hasMore = keys.advance();
+    }
+    progress.onProgress(ACTIVITY, sourceKeys, sourceKeys);
+    return hasMore ? End.STOPPED : End.FINISHED;
   }
 
   /** Returns how many of the visited keys the source has. */

@@ -191,7 +191,7 @@ final class CatchUp {
   }
 
   /**
-   * Reads the keys before clients stop. It does so only once, because they may have stopped by the
+   * Reads the keys before clients stop. It succeeds only once, because they may have stopped by the
    * time a request is planned again.
    *
    * @param promotion reads them for the promotion
@@ -200,7 +200,6 @@ final class CatchUp {
     if (hasReadAhead) {
       return;
     }
-    hasReadAhead = true;
     awaitSnapshot();
     promotion.run();
     if (!live.prepare()) {
@@ -209,6 +208,7 @@ final class CatchUp {
     }
     // This reads what has changed during the comparison.
     promotion.run();
+    hasReadAhead = true;
   }
 
   /** Waits until clients have stopped writing to the source, and the target equals it. */

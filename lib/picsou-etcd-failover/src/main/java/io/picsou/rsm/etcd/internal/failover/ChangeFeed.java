@@ -32,6 +32,8 @@ final class ChangeFeed implements AutoCloseable {
 
   /** The state of a key. The item is null if the key is absent. */
   record Change(Page.Item item) {
+    static final Change ABSENT = new Change(null);
+
     static Change of(ByteString suffix, KeyValue key) {
       return new Change(
           key.getVersion() == 0
@@ -46,7 +48,7 @@ final class ChangeFeed implements AutoCloseable {
 
     static Change of(Page.Item key) {
       return key == null
-          ? new Change(null)
+          ? ABSENT
           : new Change(
               new Page.Item(
                   key.suffix(), digest(key.value()), key.revision(), key.lease(), key.created()));
@@ -71,12 +73,11 @@ final class ChangeFeed implements AutoCloseable {
   }
 
   /**
-   * Begins after the site's current revision.
+   * Begins after a revision.
    *
    * @param filter selects keys by what follows the site's root
    */
-  static ChangeFeed open(Site site, Predicate<ByteString> filter) throws InterruptedException {
-    long start = RoleStore.header(site).getRevision();
+  static ChangeFeed open(Site site, Predicate<ByteString> filter, long start) {
     ChangeFeed feed = new ChangeFeed(site, filter, start);
     Thread thread = new Thread(() -> feed.follow(start), "picsou-changes");
     thread.setDaemon(true);

@@ -18,6 +18,7 @@ import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Compares the replicated keys of the primary with those of another site. Both are read page by
@@ -107,18 +108,8 @@ final class KeyComparison {
    *
    * @param otherRevision the revision of the other site at which the baseline holds
    */
-  Differences classify(Baseline baseline, long otherRevision, Saver saver)
-      throws InterruptedException {
-    try {
-      return classify(baseline, at(baseline.primaryRevision(), otherRevision), saver);
-    } catch (HistoryUnavailableException e) {
-      // A revision was compacted. Comparing current values is safe, because it can only classify
-      // more keys as diverged. Some keys may be saved twice.
-      return classify(baseline, at(CURRENT_REVISION, CURRENT_REVISION), saver);
-    }
-  }
-
-  private Differences classify(Baseline baseline, MergeCursor keys, Saver saver)
+  Differences classify(
+      Baseline baseline, long otherRevision, Saver saver, ProgressListener progress)
       throws InterruptedException {
     // Without a shared history, keys that only the primary has are of no interest.
     boolean readAllPrimaryKeys = !baseline.equals(Baseline.NONE);
@@ -129,43 +120,51 @@ final class KeyComparison {
     PastKeys atPromotion =
         new PastKeys(reader(primary, pages(primary), promotedAt, /* keysOnly= */ false));
     List<String> examples = new ArrayList<>();
-    long diverged = 0;
-    long notDiverged = 0;
-    while ((readAllPrimaryKeys || keys.targetHasMore()) && keys.advance()) {
-      if (keys.same()) {
-        continue;
-      }
-      ByteString key = other.root().concat(keys.suffix());
-      Verdict verdict = baseline.classify(key, keys.sourceItem(), keys.targetItem());
-      if (verdict == Verdict.DIVERGED
-          && keys.targetItem() == null
-          && deletions.proofRevision() > 0) {
-        verdict = deletions.verdictAfter(past.lookUp(keys.suffix(), item -> true));
-      } else if (verdict == Verdict.SUPERSEDED && !keys.targetItem().leased()) {
-        // A leased key proves nothing, because it may have expired during the promotion.
-        ByteString value = keys.targetValue();
-        verdict =
-            baseline.verdictAfter(
-                atPromotion.lookUp(keys.suffix(), item -> item.value().equals(value)));
-      }
-      if (verdict == Verdict.DIVERGED
-          && baseline.history() == Baseline.History.REJOINING
-          && wasDetached(key, keys.targetItem())) {
-        verdict = Verdict.SUPERSEDED;
-      }
-      if (verdict != Verdict.EXPENDABLE) {
-        saver.save(verdict, key, keys.targetItem());
-      }
-      if (!verdict.needsConsent()) {
-        notDiverged++;
-      } else {
-        diverged++;
-        if (diverged <= EXAMPLES) {
-          examples.add(KeyText.of(key));
-        }
-      }
+    AtomicLong diverged = new AtomicLong();
+    AtomicLong notDiverged = new AtomicLong();
+    ResumingComparison.Visitor visitor =
+        keys -> {
+          if (!readAllPrimaryKeys && keys.targetItem() == null && !keys.targetHasMore()) {
+            return false;
+          }
+          if (keys.same()) {
+            return true;
+          }
+          ByteString key = other.root().concat(keys.suffix());
+          Verdict verdict = baseline.classify(key, keys.sourceItem(), keys.targetItem());
+          if (verdict == Verdict.DIVERGED
+              && keys.targetItem() == null
+              && deletions.proofRevision() > 0) {
+            verdict = deletions.verdictAfter(past.lookUp(keys.suffix(), item -> true));
+          } else if (verdict == Verdict.SUPERSEDED && !keys.targetItem().leased()) {
+            // A leased key proves nothing, because it may have expired during the promotion.
+            ByteString value = keys.targetValue();
+            verdict =
+                baseline.verdictAfter(
+                    atPromotion.lookUp(keys.suffix(), item -> item.value().equals(value)));
+          }
+          if (verdict == Verdict.DIVERGED
+              && baseline.history() == Baseline.History.REJOINING
+              && wasDetached(key, keys.targetItem())) {
+            verdict = Verdict.SUPERSEDED;
+          }
+          if (verdict != Verdict.EXPENDABLE) {
+            saver.save(verdict, key, keys.targetItem());
+          }
+          if (!verdict.needsConsent()) {
+            notDiverged.incrementAndGet();
+          } else if (diverged.incrementAndGet() <= EXAMPLES) {
+            examples.add(KeyText.of(key));
+          }
+          return true;
+        };
+    ResumingComparison comparison = resuming(progress);
+    if (comparison.run(baseline.primaryRevision(), otherRevision, visitor)
+        == ResumingComparison.End.COMPACTED) {
+      // Comparing current values is safe, because it can only classify more keys as diverged.
+      comparison.runAtCurrent(visitor);
     }
-    return new Differences(diverged, examples, notDiverged);
+    return new Differences(diverged.get(), examples, notDiverged.get());
   }
 
   /** Returns whether a key of the other site was last written together with its lease record. */

@@ -100,8 +100,10 @@ final class LiveComparison implements AutoCloseable {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
       close();
       if (mayWatch) {
-        sourceFeed = ChangeFeed.open(source, keys::isReplicated);
-        targetFeed = ChangeFeed.open(target, keys::isReplicated);
+        sourceFeed =
+            ChangeFeed.open(source, keys::isReplicated, RoleStore.header(source).getRevision());
+        targetFeed =
+            ChangeFeed.open(target, keys::isReplicated, RoleStore.header(target).getRevision());
       }
       boolean isComplete = findUnsettled(mayWatch ? Long.MAX_VALUE : MIN_BYTES);
       if (!isComplete
@@ -130,9 +132,7 @@ final class LiveComparison implements AutoCloseable {
     KeyJudge judge = newJudge();
     scannedBytes = 0;
     return keys.resuming(progress)
-            .run(
-                CURRENT_REVISION,
-                CURRENT_REVISION,
+            .runAtCurrent(
                 key -> {
                   Page.Item original = key.sourceItem();
                   scannedBytes += KEY_BYTES + (original == null ? 0 : original.value().size());
@@ -182,9 +182,7 @@ final class LiveComparison implements AutoCloseable {
     keysWithoutLease = 0;
     lastPut = 0;
     keys.resuming(progress)
-        .run(
-            CURRENT_REVISION,
-            CURRENT_REVISION,
+        .runAtCurrent(
             key -> {
               if (key.sourceItem() != null) {
                 lastPut = Math.max(lastPut, key.sourceItem().revision());

@@ -21,6 +21,7 @@ final class Observer {
   private final RoleStore sourceStore;
   private final RoleStore targetStore;
   private final Liveness liveness;
+  private final Operator operator;
 
   /** A lost source is asked only once, because each request to it delays the promotion. */
   private boolean sourceIsDown;
@@ -31,6 +32,7 @@ final class Observer {
   /** The source is null if the command does not name it. */
   Observer(Site source, Site target, Replication replication, Operator operator) {
     this.liveness = new Liveness(operator);
+    this.operator = operator;
     this.source = source;
     this.target = target;
     this.replication = replication;
@@ -90,7 +92,7 @@ final class Observer {
     KeyComparison comparison =
         side == Side.TARGET ? new KeyComparison(source, target) : new KeyComparison(target, source);
     ClusterState state = side == Side.TARGET ? last.target() : last.source();
-    return comparison.classify(baseline, state.revision(), (verdict, key, item) -> {});
+    return comparison.classify(baseline, state.revision(), (verdict, key, item) -> {}, operator);
   }
 
   /** Returns the last result of {@link #observe}. */

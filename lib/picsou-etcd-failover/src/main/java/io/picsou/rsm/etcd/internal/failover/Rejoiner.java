@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd.internal.failover;
 
+import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
@@ -14,10 +15,12 @@ import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.internal.scan.ResumingComparison;
+import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.keys.Page;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
@@ -121,14 +124,40 @@ final class Rejoiner {
           }
           return heapBytes.get() <= MAX_HEAP_BYTES;
         };
-    ResumingComparison comparison = new KeyComparison(source, target).resuming(seeder.operator());
-    ResumingComparison.End end =
-        comparison.run(start.revision(), contents.state().revision(), visitor);
-    if (end == ResumingComparison.End.COMPACTED) {
-      // The rejoin looks for writes to the target since the first of these revisions.
-      end = comparison.run(start.revision(), ResumingComparison.CURRENT_REVISION, visitor);
+    KeyComparison sites = new KeyComparison(source, target);
+    ResumingComparison comparison = sites.resuming(seeder.operator());
+    long revision = contents.state().revision();
+    try (ChangeFeed feed =
+        ClusterWatch.isAllowed(target.etcd())
+            ? ChangeFeed.open(target, sites::isReplicated, revision)
+            : null) {
+      ResumingComparison.End end = comparison.run(start.revision(), revision, visitor);
+      if (end == ResumingComparison.End.COMPACTED) {
+        // The feed or the rejoin finds the writes to the target since the first revision.
+        end = comparison.run(start.revision(), ResumingComparison.CURRENT_REVISION, visitor);
+      }
+      if (end != ResumingComparison.End.FINISHED) {
+        return null;
+      }
+      Proof proven = new Proof(start, contents, leased);
+      return feed == null ? proven : advance(proven, feed);
     }
-    return end == ResumingComparison.End.FINISHED ? new Proof(start, contents, leased) : null;
+  }
+
+  /**
+   * Moves a proof to the target's current revision if only leases have expired since. The rejoin
+   * needs the history after the proof, which may not outlast a long comparison.
+   */
+  private Proof advance(Proof proven, ChangeFeed feed) throws InterruptedException {
+    RoleStore.Contents now = seeder.targetStore().read(null);
+    Map<ByteString, ChangeFeed.Change> changes = feed.take(now.state().revision());
+    if (changes == null || !now.checkpoints().equals(proven.compared().checkpoints())) {
+      return proven;
+    }
+    for (LeaseDetacher.Key key : proven.leased()) {
+      changes.remove(key.name().substring(target.root().size()), ChangeFeed.Change.ABSENT);
+    }
+    return changes.isEmpty() ? new Proof(proven.start(), now, proven.leased()) : proven;
   }
 
   /** Runs a {@link Step.Rejoin} with the last proof. */

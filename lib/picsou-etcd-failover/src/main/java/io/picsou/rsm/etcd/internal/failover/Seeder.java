@@ -129,7 +129,7 @@ record Seeder(
     Differences found;
     Path file;
     try {
-      found = new KeyComparison(source, target).classify(baseline, revision, this::save);
+      found = new KeyComparison(source, target).classify(baseline, revision, this::save, operator);
     } finally {
       file = rescue.commit();
     }

@@ -5,7 +5,7 @@
  * {@link Seeder} prepares a new copy and saves what it overwrites in a {@link RescueFile}, {@link
  * CatchUp} waits for the target, and {@link Promoter} makes it the primary. Steps that differ
  * between a mirror and connectors go to a {@link Replication}. {@link RoleStore} reads and writes
- * role records and checkpoints, and {@link KeyComparison} and {@link CopyVerifier} compare the
- * clusters.
+ * role records and checkpoints, and {@link KeyComparison}, {@link CopyVerifier} and {@link
+ * LiveComparison} compare the clusters.
  */
 package io.picsou.rsm.etcd.internal.failover;

@@ -115,13 +115,15 @@ class ComparisonsIT {
 
   @Test
   void aVerificationResumesWhenTheTargetHasCaughtUp() throws InterruptedException {
-    CopyVerifier verifier = new CopyVerifier(site(a), site(b), (activity, done, total) -> visits++);
+    CopyVerifier verifier =
+        new CopyVerifier(
+            site(a), site(b), (activity, done, total) -> visits += done < total ? 1 : 0);
     long goal = atA.put("in/large50", "new");
     assertThat(verifier.verify(goal).status()).isEqualTo(Status.LAGGING);
     atB.put("in/large50", "new");
     moveCheckpoint();
     assertThat(verifier.verify(goal).status()).isEqualTo(Status.EQUAL);
-    assertThat(visits).isEqualTo(KEYS + 1);
+    assertThat(visits).isEqualTo(KEYS - 1);
   }
 
   @Test
