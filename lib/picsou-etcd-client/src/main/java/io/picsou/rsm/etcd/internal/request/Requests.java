@@ -45,7 +45,10 @@ public final class Requests {
   }
 
   public static RequestOp deletePrefix(ByteString prefix) {
-    KeyInterval keys = KeyInterval.ofPrefix(prefix);
+    return deleteRange(KeyInterval.ofPrefix(prefix));
+  }
+
+  public static RequestOp deleteRange(KeyInterval keys) {
     return delete(
         DeleteRangeRequest.newBuilder().setKey(keys.requestKey()).setRangeEnd(keys.requestEnd()));
   }

@@ -12,7 +12,6 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
-import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.Status;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
@@ -24,7 +23,6 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Function;
 
 /**
  * Grants the recorded leases and attaches their keys. The process can be killed at any point and
@@ -86,13 +84,16 @@ final class LeaseRestorer {
       commit(
           "deleting keys that are out of order",
           window,
-          key -> saveAndDelete(key, values.get(key.key())));
+          plan.limits().keysPerGroup(),
+          (txn, key) -> saveAndDelete(txn, key, values.get(key.key())));
     }
     for (CreationOrder.Round round : plan.order().rounds()) {
-      int inFlight = round.write() == CreationOrder.Write.CREATE_IN_ORDER ? 1 : IN_FLIGHT;
-      for (List<List<LeasedKey>> window : windows(round.keys(), inFlight)) {
+      // Neither a concurrent transaction nor the retry of a group keeps its place in the order.
+      boolean isOrdered = round.write() == CreationOrder.Write.CREATE_IN_ORDER;
+      for (List<List<LeasedKey>> window : windows(round.keys(), isOrdered ? 1 : IN_FLIGHT)) {
         attach(
             window,
+            isOrdered ? 1 : plan.limits().keysPerGroup(),
             round.write() == CreationOrder.Write.ATTACH
                 ? Map.of()
                 : values(window, /* areSaved= */ true));
@@ -149,27 +150,48 @@ final class LeaseRestorer {
   }
 
   /** The condition also proves that the value, whenever it was read, is still that of the key. */
-  private RequestOp saveAndDelete(LeasedKey key, ByteString value) {
+  private void saveAndDelete(TxnRequest.Builder txn, LeasedKey key, ByteString value) {
     ByteString saved = new LeaseRecord(key.lease(), value).encode();
-    return nested(
-        TxnRequest.newBuilder()
-            .addCompare(writtenAt(key.key(), key.modRevision()))
-            .addSuccess(put(records.concat(key.key()), saved))
-            .addSuccess(delete(key.key())));
+    txn.addCompare(writtenAt(key.key(), key.modRevision()))
+        .addSuccess(put(records.concat(key.key()), saved))
+        .addSuccess(delete(key.key()));
   }
 
-  private void commit(
-      String what, List<List<LeasedKey>> window, Function<LeasedKey, RequestOp> operation)
+  /** Adds the condition and the two operations for a key to a transaction. */
+  private interface Change {
+    void addTo(TxnRequest.Builder txn, LeasedKey key);
+  }
+
+  /**
+   * Changes each key whose condition holds. Keys share a nested transaction, which is cheaper for
+   * etcd, until a condition fails.
+   */
+  private void commit(String what, List<List<LeasedKey>> window, int groupSize, Change change)
       throws InterruptedException {
-    List<List<RequestOp>> transactions =
-        window.stream().map(batch -> batch.stream().map(operation).toList()).toList();
-    for (TxnResponse response : owner.send(what, transactions)) {
-      isAsPlanned &=
-          response.getResponsesList().stream()
-              .allMatch(each -> each.getResponseTxn().getSucceeded());
-      done += response.getResponsesCount();
+    isAsPlanned = isAsPlanned && tryCommit(what, window, groupSize, change);
+    if (!isAsPlanned) {
+      tryCommit(what, window, 1, change);
     }
+    done += window.stream().mapToInt(List::size).sum();
     progress.onProgress("restoring leases", done, total);
+  }
+
+  /** Returns whether all conditions have held. */
+  private boolean tryCommit(String what, List<List<LeasedKey>> window, int groupSize, Change change)
+      throws InterruptedException {
+    List<List<RequestOp>> transactions = new ArrayList<>();
+    for (List<LeasedKey> batch : window) {
+      List<RequestOp> groups = new ArrayList<>();
+      for (List<LeasedKey> group : Lists.partition(batch, groupSize)) {
+        TxnRequest.Builder txn = TxnRequest.newBuilder();
+        group.forEach(key -> change.addTo(txn, key));
+        groups.add(nested(txn));
+      }
+      transactions.add(groups);
+    }
+    return owner.send(what, transactions).stream()
+        .flatMap(each -> each.getResponsesList().stream())
+        .allMatch(each -> each.getResponseTxn().getSucceeded());
   }
 
   /** A lease is granted just before its first key is attached, so that it loses the least time. */
@@ -183,14 +205,19 @@ final class LeaseRestorer {
   }
 
   /** Attaches keys, and creates those for which there is a value. */
-  private void attach(List<List<LeasedKey>> window, Map<ByteString, ByteString> values)
+  private void attach(
+      List<List<LeasedKey>> window, int groupSize, Map<ByteString, ByteString> values)
       throws InterruptedException {
     List<Long> leases =
         window.stream().flatMap(List::stream).map(key -> key.lease().id()).distinct().toList();
     grant(leases.stream().filter(id -> !granted.containsKey(id)).toList());
     for (int regrants = 0; ; regrants++) {
       try {
-        commit("attaching keys to their leases", window, key -> attach(key, values.get(key.key())));
+        commit(
+            "attaching keys to their leases",
+            window,
+            groupSize,
+            (txn, key) -> attach(txn, key, values.get(key.key())));
         return;
       } catch (RsmException e) {
         if (regrants == MAX_REGRANTS || !isLeaseExpired(e)) {
@@ -203,21 +230,19 @@ final class LeaseRestorer {
   }
 
   /**
-   * Returns the operation that attaches a key to its new lease. It does nothing if a client has
-   * written the key in the meantime, or if the key is already attached. It writes the record again,
-   * so that this stays valid and no longer holds a saved value.
+   * Attaches a key to its new lease. It does nothing if a client has written the key in the
+   * meantime, or if the key is already attached. It writes the record again, so that this stays
+   * valid and no longer holds a saved value.
    *
    * @param value null unless the key is created
    */
-  private RequestOp attach(LeasedKey key, ByteString value) {
+  private void attach(TxnRequest.Builder txn, LeasedKey key, ByteString value) {
     PutRequest.Builder put =
         PutRequest.newBuilder().setKey(key.key()).setLease(granted.get(key.lease().id()));
     ByteString record = new LeaseRecord(key.lease(), null).encode();
-    return nested(
-        TxnRequest.newBuilder()
-            .addCompare(writtenAt(key.key(), value == null ? key.modRevision() : 0))
-            .addSuccess(put(value == null ? put.setIgnoreValue(true) : put.setValue(value)))
-            .addSuccess(put(records.concat(key.key()), record)));
+    txn.addCompare(writtenAt(key.key(), value == null ? key.modRevision() : 0))
+        .addSuccess(put(value == null ? put.setIgnoreValue(true) : put.setValue(value)))
+        .addSuccess(put(records.concat(key.key()), record));
   }
 
   /** Returns whether a transaction failed because it puts a key with a lease that has ended. */

@@ -9,8 +9,10 @@ import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.scan.ProgressListener;
+import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.lang.ref.SoftReference;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -34,6 +36,11 @@ public final class Promotion {
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private static final long PROGRESS_NANOS = Duration.ofSeconds(5).toNanos();
+
+  /**
+   * etcd serves no other write while it deletes a range, which takes seconds for many more keys.
+   */
+  static final int RECORDS_PER_DELETION = 10_000;
 
   private final Set<Skip> skipped;
 
@@ -201,7 +208,33 @@ public final class Promotion {
         out.accept(verification.finish(isAsPlanned));
       }
 
+      if (plan.keysLeftWithoutLease() == 0) {
+        deleteMostRecords(owner, standby, plan.leases());
+      }
       return compact(owner, standby, plan.compaction(), out) && revision.isReachable();
+    }
+  }
+
+  /**
+   * Leaves only as many lease records as {@link #cleanup} can delete at once. All keys are attached
+   * and verified by now. The manifest goes with the first records, so a repeated attempt makes a
+   * new one.
+   */
+  private void deleteMostRecords(Ownership owner, Standby standby, RecordedLeases leases)
+      throws InterruptedException {
+    List<ByteString> names = new ArrayList<>();
+    leases.all().forEach(key -> names.add(key.key()));
+    names.sort(KeyInterval.ORDER);
+    LeaseKeys layout = standby.leaseKeys();
+    for (int end = RECORDS_PER_DELETION; end < names.size(); end += RECORDS_PER_DELETION) {
+      KeyInterval records =
+          new KeyInterval(
+              layout.record(names.get(end - RECORDS_PER_DELETION)), layout.record(names.get(end)));
+      owner.commit(
+          "deleting lease records",
+          List.of(Requests.delete(standby.manifestKey()), Requests.deleteRange(records)));
+      progress.onProgress(
+          "deleting lease records", (long) end + RECORDS_PER_DELETION, names.size());
     }
   }
 

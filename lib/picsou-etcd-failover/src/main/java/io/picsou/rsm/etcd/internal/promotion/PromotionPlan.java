@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RangeResponse;
@@ -59,6 +60,7 @@ final class PromotionPlan {
   private final RecordedLeases recorded;
   private final RecordedLeases leases;
   private final CreationOrder order;
+  private final long leaseGrowth;
   private final Storage storage;
   private final RequestLimits limits;
 
@@ -87,6 +89,7 @@ final class PromotionPlan {
     this.recorded = index.leases();
     this.leases = leases(skipped);
     this.order = order(leases, skipped);
+    this.leaseGrowth = leaseGrowth(leases, order);
     this.storage = Storage.read(standby.config());
   }
 
@@ -195,7 +198,7 @@ final class PromotionPlan {
 
   /** Estimates how much restoring the leases makes the database grow. */
   long leaseGrowth() {
-    return leaseGrowth(leases, order);
+    return leaseGrowth;
   }
 
   private long leaseGrowth(RecordedLeases restored, CreationOrder creation) {
@@ -231,7 +234,7 @@ final class PromotionPlan {
       objections.add(alarms());
     } else if (needed > storage.room() && !skipped.contains(Skip.QUOTA)) {
       objections.add(lackOfSpace(needed, reserved));
-    } else if (!mayWrite(leases.keys().stream().map(LeasedKey::key).toList())) {
+    } else if (!mayWrite(Lists.transform(leases.keys(), LeasedKey::key))) {
       objections.add(
           "This user may not write the keys that have a lease. Repeat the command as a user who"
               + " may write all replicated keys.");

@@ -9,7 +9,6 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.request.Requests;
-import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -66,6 +65,11 @@ final class RequestLimits {
     return bytes <= batchBytes || acceptsBytes(bytes);
   }
 
+  /** Returns how many keys of a batch can share a nested transaction. It counts with its parent. */
+  int keysPerGroup() {
+    return Math.max(1, ops / 2 / OPS_PER_KEY);
+  }
+
   /** Splits items into transactions. An item that exceeds the size of a batch gets its own. */
   <T> List<List<T>> batches(List<T> items, ToIntFunction<T> size) {
     List<List<T>> batches = new ArrayList<>();
@@ -88,15 +92,10 @@ final class RequestLimits {
 
   /** Returns whether the user may write the first and the last of some keys. */
   boolean mayWrite(List<ByteString> keys) throws InterruptedException {
-    if (keys.isEmpty()) {
-      return true;
-    }
     TxnRequest.Builder probe = TxnRequest.newBuilder().addCompare(neverHolds(0));
     try {
-      for (ByteString key :
-          List.of(
-              Collections.min(keys, KeyInterval.ORDER), Collections.max(keys, KeyInterval.ORDER))) {
-        probe.clearSuccess().addSuccess(Requests.rewrite(key));
+      for (int i = 0; i < keys.size(); i += Math.max(1, keys.size() - 1)) {
+        probe.clearSuccess().addSuccess(Requests.rewrite(keys.get(i)));
         etcd.call("checking the permissions", probe.build());
       }
       return true;

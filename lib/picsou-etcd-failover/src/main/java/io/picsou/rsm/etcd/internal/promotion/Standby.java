@@ -51,6 +51,10 @@ public record Standby(
     return leaseKeys().promotion("write");
   }
 
+  ByteString manifestKey() {
+    return leaseKeys().promotion("manifest");
+  }
+
   boolean isMirrored() {
     return LeaseKeys.isMirror(checkpointKey);
   }

@@ -1,7 +1,6 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
 import com.google.common.collect.Iterables;
-import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.RsmException;
@@ -61,7 +60,7 @@ final class Verification {
    */
   PlainKeys begin(KeyValue checkpoint, PlainKeys known) throws InterruptedException {
     long fence = checkpoint.getModRevision();
-    manifest = Manifest.decode(etcd.get(RECORDING, manifestKey(), 0).getValue());
+    manifest = Manifest.decode(etcd.get(RECORDING, standby.manifestKey(), 0).getValue());
     if (manifest != null && manifest.fence() == fence) {
       return known == null ? resumeWithChecksum() : known;
     }
@@ -107,12 +106,8 @@ final class Verification {
     return plain;
   }
 
-  private ByteString manifestKey() {
-    return standby.leaseKeys().promotion("manifest");
-  }
-
   private void storeManifest() throws InterruptedException {
-    owner.commit(RECORDING, List.of(Requests.put(manifestKey(), manifest.encode())));
+    owner.commit(RECORDING, List.of(Requests.put(standby.manifestKey(), manifest.encode())));
   }
 
   private long countKeys(long fence) throws InterruptedException {

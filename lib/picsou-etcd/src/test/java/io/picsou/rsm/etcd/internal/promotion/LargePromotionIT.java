@@ -176,6 +176,31 @@ class LargePromotionIT {
     range.assertRestored(LEASED);
   }
 
+  @Test
+  @Tag("slow")
+  void finishesAfterAnInterruptionBetweenTheDeletionsOfRecords() throws InterruptedException {
+    BumpedRange range = range("a/");
+    int keys = Promotion.RECORDS_PER_DELETION + 50;
+    range.addLeased(0, keys, 1);
+    range.fence();
+    String records = range.standby().leaseKeys().records().toStringUtf8();
+    Promotion promotion = new Promotion(Set.of());
+    promotion.reportTo(
+        (activity, done, total) -> {
+          if (activity.startsWith("deleting")) {
+            throw new CancellationException();
+          }
+        });
+    assertThatThrownBy(() -> Pair.prepareClients(promotion, range.standby(), output::add))
+        .isInstanceOf(CancellationException.class);
+    assertThat(client.count(records)).isEqualTo(50);
+
+    assertThat(Pair.prepareClients(range.standby(), output::add)).isTrue();
+
+    range.assertRestored(keys);
+    assertThat(client.count(records)).isZero();
+  }
+
   static LongStream seeds() {
     long first = Long.getLong("picsou.seed", 0);
     return LongStream.range(first, first + 4);
