@@ -94,7 +94,8 @@ record Handover(
     change(ConnectorRole.PICSOU_SOURCE);
     workers.moveReplicas(link, ConnectorRole.ETCD_SOURCE, start.sourceOffset());
     change(ConnectorRole.ETCD_SOURCE);
-    primary.requestSnapshot();
+    // A source that cannot replay the missing revisions asks for full speed itself.
+    primary.requestSnapshot(/* isUrgent= */ false);
     change(ConnectorRole.PICSOU_SINK);
     reconciler.require(update.running(Goal.Move.ALWAYS));
     return start.checkpoint();

@@ -216,7 +216,7 @@ record LinkRepair(
     } else {
       workers.say(
           "The link keeps its topics, and sends their entries again. A snapshot follows them.");
-      primary.requestSnapshot();
+      primary.requestSnapshot(/* isUrgent= */ true);
     }
     reconciler.require(update.running(Goal.Move.ALWAYS));
   }

@@ -238,6 +238,38 @@ class FailoverCommandIT {
         .contains("Another connector writes");
   }
 
+  /** The snapshot after the switch would take two and a half minutes. */
+  @Test
+  void noCommandWaitsForAPacedSnapshot() {
+    operator.stopMovingClients();
+    try (EtcdClient first = a.client(0);
+        EtcdClient second = b.client(0)) {
+      for (int i = 0; i < 160; i++) {
+        first.put("/k" + i, "x".repeat(60_000));
+      }
+      operator.connect(0, "start", "a", "b");
+
+      assertThat(operator.connect(0, "failover", "b")).contains("stays a complete copy");
+      assertThat(operator.connect(0, "status", "--json", "--max-age-seconds=0"))
+          .contains("\"copiedPercent\":null");
+      assertThat(operator.connect(0, "failover", "a")).doesNotContain("copied");
+      assertThat(SnapshotMarker.isPacing(second.get("picsou/applied/snapshot/b").getValue()))
+          .isTrue();
+
+      // A sink that refills a wiped standby from the topic records this.
+      second.put("picsou/applied/state/a", "v1 incomplete");
+      operator.connect(0, "start", "a", "b");
+      assertThat(SnapshotMarker.parse(first.get("picsou/applied/snapshot/a").getValue()).isPaced())
+          .isFalse();
+
+      first.put("picsou/applied/snapshot/a", "begin paced");
+      assertThat(operator.connect(0, "failover", "b", "--lost", "--give-up=20"))
+          .contains("Clients may write");
+      assertThat(SnapshotMarker.isPacing(first.get("picsou/applied/snapshot/a").getValue()))
+          .isTrue();
+    }
+  }
+
   @Test
   void aSecondCommandLeavesTheNewConnectorsOfTheFirstAlone() {
     assertThat(duringRegistration(() -> operator.connect(1, "start", "a", "b", "--give-up=1")))

@@ -44,7 +44,7 @@ class HandoverTest {
     long compacted;
 
     @Override
-    public void requestSnapshot() {
+    public void requestSnapshot(boolean isUrgent) {
       snapshotRequests++;
     }
 

@@ -44,7 +44,7 @@ class LinkRepairTest {
     long repairedAt = -1;
 
     @Override
-    public void requestSnapshot() {
+    public void requestSnapshot(boolean isUrgent) {
       snapshots++;
     }
 

@@ -50,7 +50,12 @@ public final class MessageLimit {
 
   /** Reads the limit from the connector's configuration. */
   public static MessageLimit of(AbstractConfig config) {
-    return new MessageLimit(number(config, SETTING, Long.MAX_VALUE));
+    MessageLimit configured = new MessageLimit(number(config, SETTING, Long.MAX_VALUE));
+    // Kafka's defaults do not apply to a connector that sets the limits of both its producer and
+    // its topic.
+    long raised = Math.min(number(config, SETTING, 0), number(config, TOPIC_SETTING, 0));
+    configured.largest = Math.max(WARNING_BYTES, raised - MAX_OVERHEAD);
+    return configured;
   }
 
   /**

@@ -22,4 +22,19 @@ class MessageLimitTest {
 
     assertThat(MessageLimit.maxEntryBytes(config)).isBetween(1_990_000L, 1_999_000L);
   }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLargeMessageIsReportedUnlessBothLimitsAreRaised(boolean raisesTopic) {
+    Map<String, String> settings =
+        Map.of(
+            MessageLimit.SETTING,
+            "16777216",
+            "topic.creation.default.max.message.bytes",
+            raisesTopic ? "16777216" : "");
+    MessageLimit limit = MessageLimit.of(new AbstractConfig(new ConfigDef(), settings, false));
+
+    assertThat(limit.needsCheck(2_000_000)).isNotEqualTo(raisesTopic);
+    assertThat(limit.needsCheck(17_000_000)).isTrue();
+  }
 }

@@ -11,6 +11,7 @@ import io.picsou.rsm.etcd.internal.history.Heartbeats;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
@@ -131,6 +132,7 @@ final class CatchUp {
       }
       if (report.exceeds(copyReportInterval)) {
         report.reset();
+        hurrySnapshot();
         Optional<CopyProgress> copied =
             checkpoint.isIncomplete() ? readProgress() : Optional.empty();
         sayOfTarget(
@@ -139,6 +141,18 @@ final class CatchUp {
                 .orElse(Explanations.checkpoint(checkpoint())));
       }
       Thread.sleep(checkpoint.isIncomplete() ? 2 * POLL_MILLIS : POLL_MILLIS);
+    }
+  }
+
+  /** An incomplete copy must not wait for a paced snapshot. */
+  private void hurrySnapshot() throws InterruptedException {
+    if (!target.isMirror()
+        && target
+            .etcd()
+            .get("reading the state of the copy", target.sinkKeys().state(), 0)
+            .getValue()
+            .equals(SinkKeys.INCOMPLETE)) {
+      new LogSource(source.etcd(), target.sinkKeys()).hurrySnapshot();
     }
   }
 
@@ -158,6 +172,7 @@ final class CatchUp {
 
   /** Waits for as long as a snapshot advances, because the last writes would queue up after it. */
   private void awaitSnapshot() throws InterruptedException {
+    hurrySnapshot();
     CopyReport copy = new CopyReport();
     Timer progress = new Timer();
     int percent = 0;
@@ -352,13 +367,23 @@ final class CatchUp {
     return drained;
   }
 
-  /** Heartbeats keep moving a checkpoint after the clients have stopped, which is no progress. */
+  /**
+   * Heartbeats and paced snapshots keep moving a checkpoint after the clients have stopped, which
+   * is no progress.
+   */
   private boolean isHeartbeat(long positionBefore, Checkpoint checkpoint)
       throws InterruptedException {
-    ByteString key = CopyAge.key(target.config(), checkpoint.key());
-    return checkpoint.position() - positionBefore <= Heartbeats.MAX_STEP
-        && target.etcd().get("reading the age of the copy", key, 0).getModRevision()
-            == checkpoint.writtenAt();
+    if (checkpoint.position() - positionBefore > Heartbeats.MAX_STEP) {
+      return false;
+    }
+    boolean mayBePaced = checkpoint.origin() == null && !checkpoint.isIncomplete();
+    return isWrittenWith(checkpoint, CopyAge.key(target.config(), checkpoint.key()))
+        || (mayBePaced && isWrittenWith(checkpoint, target.sinkKeys(checkpoint.key()).unchanged()));
+  }
+
+  private boolean isWrittenWith(Checkpoint checkpoint, ByteString key) throws InterruptedException {
+    return target.etcd().get("reading the state of the copy", key, 0).getModRevision()
+        == checkpoint.writtenAt();
   }
 
   /** Reads the position in the target's checkpoint. */

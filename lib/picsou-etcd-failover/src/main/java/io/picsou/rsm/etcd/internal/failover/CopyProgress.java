@@ -21,7 +21,7 @@ import java.util.Optional;
 public record CopyProgress(long copied, long total) {
   private static final String COUNTING = "counting keys";
 
-  /** Returns the progress, unless the standby is complete and applies no snapshot. */
+  /** Returns the progress, unless the standby is complete and applies at most a paced snapshot. */
   public static Optional<CopyProgress> read(Site primary, Site standby)
       throws InterruptedException {
     ClusterState state = new RoleStore(standby).read(primary).state();
@@ -30,7 +30,9 @@ public record CopyProgress(long copied, long total) {
     }
     Checkpoint checkpoint = state.checkpoint();
     SnapshotMarker marker = markerAt(primary, standby, checkpoint.revision());
-    if (marker != null && hasAppliedLastChunk(standby, checkpoint)) {
+    if (marker != null
+        && ((marker.isPaced() && !checkpoint.isIncomplete())
+            || hasAppliedLastChunk(standby, checkpoint))) {
       return Optional.empty();
     }
     KeyIntervals keys = primary.replicatedKeys();

@@ -17,7 +17,7 @@ import java.util.List;
 /** The requests of a command to the etcd cluster that a link's log is read from. */
 public record LogSource(EtcdCaller etcd, SinkKeys keys) implements Replication.Primary {
   /** As the value of the snapshot marker, this requests a snapshot. */
-  static final ByteString BEGIN = ByteString.copyFromUtf8("begin");
+  private static final ByteString BEGIN = ByteString.copyFromUtf8("begin");
 
   /** Sources skip a backlog of twice this size. The other half is for writes during a handover. */
   static final long MAX_REPLAY = ClusterWatch.MAX_LAG_REVISIONS / 2;
@@ -43,7 +43,9 @@ public record LogSource(EtcdCaller etcd, SinkKeys keys) implements Replication.P
 
   /** Does nothing if the request would hide that the cluster was restored or wiped. */
   @Override
-  public void requestSnapshot() throws InterruptedException {
+  public void requestSnapshot(boolean isUrgent) throws InterruptedException {
+    ByteString request =
+        isUrgent || isAtFullSpeed(readMarker()) ? BEGIN : SnapshotMarker.BEGIN_PACED;
     Compare.Builder restored =
         Compare.newBuilder()
             .setKey(keys.snapshotMarker())
@@ -59,7 +61,32 @@ public record LogSource(EtcdCaller etcd, SinkKeys keys) implements Replication.P
                     Requests.nested(
                         TxnRequest.newBuilder()
                             .addCompare(restored)
-                            .addFailure(Requests.put(keys.snapshotMarker(), BEGIN))))));
+                            .addFailure(Requests.put(keys.snapshotMarker(), request))))));
+  }
+
+  /** Returns whether somebody waits for the snapshot that is requested or under way. */
+  private static boolean isAtFullSpeed(ByteString marker) {
+    boolean isIdle =
+        marker.isEmpty() || SnapshotMarker.find(marker).filter(SnapshotMarker::isEnd).isPresent();
+    return !isIdle && !SnapshotMarker.isPacing(marker);
+  }
+
+  /**
+   * Replaces a paced snapshot, if there is one, with one at full speed. A user who may only read
+   * leaves it alone.
+   */
+  void hurrySnapshot() throws InterruptedException {
+    Requests.ifAllowed(
+        () -> {
+          if (SnapshotMarker.isPacing(readMarker())) {
+            requestSnapshot(/* isUrgent= */ true);
+          }
+          return null;
+        });
+  }
+
+  private ByteString readMarker() throws InterruptedException {
+    return etcd.get("reading the snapshot marker", keys.snapshotMarker(), 0).getValue();
   }
 
   @Override

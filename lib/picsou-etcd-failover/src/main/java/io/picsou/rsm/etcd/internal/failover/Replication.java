@@ -57,8 +57,13 @@ public interface Replication {
 
   /** What a handover needs of the primary's etcd cluster. */
   interface Primary {
-    /** Asks the source for a snapshot, so that the new topics can refill a standby too. */
-    void requestSnapshot() throws InterruptedException;
+    /**
+     * Asks the source for a snapshot.
+     *
+     * @param isUrgent whether the standby may need it now. Otherwise it only lets new topics refill
+     *     a standby later, and yields to new writes
+     */
+    void requestSnapshot(boolean isUrgent) throws InterruptedException;
 
     /** Whether a source would read every later revision, and not skip to a snapshot. */
     boolean canReplayAfter(long revision) throws InterruptedException;

@@ -8,6 +8,7 @@ import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.snapshot.LogNameStore;
 import io.picsou.rsm.etcd.internal.snapshot.LogOwner;
@@ -61,7 +62,7 @@ public record ReverseLog(
         keys.owner(),
         owner.value(),
         keys.snapshotMarker(),
-        LogSource.BEGIN);
+        SnapshotMarker.BEGIN_PACED);
   }
 
   /** Returns the start of the log, if it was begun with these settings and was never read. */
@@ -73,7 +74,7 @@ public record ReverseLog(
           Requests.ifAllowed(
               () -> primary.get("reading the start of the log", expected.getKey(), 0));
       if (stored == null
-          || !stored.getValue().equals(expected.getValue())
+          || !matches(stored.getValue(), expected.getValue())
           || (begunAt > 0 && stored.getModRevision() != begunAt)) {
         return Optional.empty();
       }
@@ -82,5 +83,11 @@ public record ReverseLog(
     return Optional.of(
         new Replication.Continuation(
             begunAt, SinkCheckpoint.encode(begunAt - baseRevision), hasLeases));
+  }
+
+  private static boolean matches(ByteString stored, ByteString expected) {
+    return expected.equals(SnapshotMarker.BEGIN_PACED)
+        ? SnapshotMarker.isRequestOfSwitch(stored)
+        : stored.equals(expected);
   }
 }

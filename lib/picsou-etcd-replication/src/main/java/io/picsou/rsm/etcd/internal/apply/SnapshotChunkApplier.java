@@ -10,6 +10,7 @@ import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
@@ -83,6 +84,7 @@ public final class SnapshotChunkApplier {
   private final SnapshotGuard guard;
   private final ReservedKeys reserved;
   private final ByteString stateKey;
+  private final RequestOp recordUnchanged;
   private final int maxBytes;
   private final AdaptiveCount txnChanges = new AdaptiveCount();
 
@@ -105,6 +107,7 @@ public final class SnapshotChunkApplier {
       ReservedKeys reserved,
       SinkKeys sinkKeys) {
     this.stateKey = sinkKeys.state();
+    this.recordUnchanged = Requests.put(sinkKeys.unchanged(), ByteString.copyFromUtf8("v1"));
     this.writer = writer;
     this.foreignKeys = foreignKeys;
     this.guard = guard;
@@ -138,10 +141,18 @@ public final class SnapshotChunkApplier {
 
     private final boolean lastChunk;
 
+    /**
+     * Whether the chunk is as small as those of a paced snapshot, which keep coming without any
+     * client.
+     */
+    private final boolean isSmall;
+
     Attempt(long sequence, SnapshotChunk chunk, LeaseChanges metadata, boolean afterGap) {
       this.metadata = metadata;
       this.afterGap = afterGap;
       this.lastChunk = chunk.isLast();
+      this.isSmall =
+          chunk.items().size() == 1 || chunk.dataBytes() <= SnapshotMarker.PACED_CHUNK_BYTES;
       this.sequence = sequence;
       this.keys = chunk.keys().without(reserved.prefixes());
       List<Page.Item> items =
@@ -178,7 +189,11 @@ public final class SnapshotChunkApplier {
       if (lastChunk && endsChunk) {
         return List.of(Requests.put(stateKey, SinkKeys.COMPLETE));
       }
-      return afterGap ? List.of(Requests.put(stateKey, SinkKeys.INCOMPLETE)) : List.of();
+      if (afterGap) {
+        return List.of(Requests.put(stateKey, SinkKeys.INCOMPLETE));
+      }
+      boolean changesNothing = endsChunk && from.isEmpty() && comparedChanges == 0;
+      return isSmall && changesNothing ? List.of(recordUnchanged) : List.of();
     }
 
     /** Sends the next transaction. Any outcome other than {@code WRITTEN} ends the attempt. */

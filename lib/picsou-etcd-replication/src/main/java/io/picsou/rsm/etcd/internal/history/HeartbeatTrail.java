@@ -9,6 +9,8 @@ import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.LastRevision;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -62,7 +64,8 @@ public final class HeartbeatTrail {
       return;
     }
     List<ByteString> keys = Lists.transform(revision.events(), each -> each.getKv().getKey());
-    if (lastChange == 0 || !Heartbeats.isHeartbeat(keys, reserved)) {
+    if (lastChange == 0
+        || !(Heartbeats.isHeartbeat(keys, reserved) || continuesPacedSnapshot(revision))) {
       RevisionEvents before = lastHeartbeat;
       if (before != null) {
         clear();
@@ -83,6 +86,21 @@ public final class HeartbeatTrail {
         }
       }
     }
+  }
+
+  /**
+   * Like heartbeats, these markers continue for hours after the clients have stopped, and change no
+   * key.
+   */
+  private boolean continuesPacedSnapshot(RevisionEvents revision) {
+    KeyValue written = revision.events().get(0).getKv();
+    return revision.events().size() == 1
+        && written
+            .getKey()
+            .startsWith(new SinkKeys(reserved.logs().toStringUtf8(), "").snapshotMarker())
+        && SnapshotMarker.find(written.getValue())
+            .filter(each -> each.isPaced() && !each.isFirst())
+            .isPresent();
   }
 
   private void remember(RevisionEvents revision) {

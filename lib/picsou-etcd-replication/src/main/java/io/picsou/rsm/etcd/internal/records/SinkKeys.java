@@ -42,6 +42,14 @@ public record SinkKeys(String prefix, String log) {
     return key("link/");
   }
 
+  /**
+   * Returns the key that is written with a checkpoint that only a chunk of a paced snapshot has
+   * moved.
+   */
+  public ByteString unchanged() {
+    return key("unchanged/");
+  }
+
   /** Returns the key that holds a {@link PartialEntry}. */
   public ByteString partial() {
     return key("partial/");

@@ -102,4 +102,11 @@ public record SnapshotChunk(KeyIntervals replicated, KeyInterval interval, List<
       throw new IllegalArgumentException("snapshot chunk is truncated or corrupt", e);
     }
   }
+
+  /** Returns the size of its keys and values. */
+  public long dataBytes() {
+    return items.stream()
+        .mapToLong(each -> (long) each.suffix().size() + each.value().size())
+        .sum();
+  }
 }

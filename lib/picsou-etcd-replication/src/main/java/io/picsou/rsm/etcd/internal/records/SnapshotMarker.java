@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -44,6 +45,15 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
    * peers.
    */
   public static final ByteString BEGIN_WITH_LEASES = ByteString.copyFromUtf8("v2 start=leases");
+
+  /** Requests a snapshot that no target waits for. Older sources take it at full speed. */
+  public static final ByteString BEGIN_PACED = ByteString.copyFromUtf8("begin paced");
+
+  /**
+   * The size of chunks in a paced snapshot, and in no other. It records the choice in a form that
+   * all releases pass on from marker to marker.
+   */
+  public static final int PACED_CHUNK_BYTES = 128 << 10;
 
   private static final Pattern SIZED_REQUEST = Pattern.compile("begin bytes=([0-9]{1,6})");
 
@@ -110,6 +120,40 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
         Integer.parseInt(matcher.group("bytes")),
         matcher.group("keys"),
         split < 0 ? null : value.substring(split + FROM.length()));
+  }
+
+  /**
+   * Returns the marker in a value of the marker key, unless that is a request, or has another
+   * version.
+   */
+  public static Optional<SnapshotMarker> find(ByteString value) {
+    try {
+      return Optional.of(parse(value));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * Returns whether a value of the marker key requests a paced snapshot, or belongs to one that has
+   * not ended.
+   */
+  public static boolean isPacing(ByteString value) {
+    return value.equals(BEGIN_PACED)
+        || find(value).filter(each -> each.isPaced() && !each.isEnd()).isPresent();
+  }
+
+  /**
+   * Returns whether a value is the request that a planned switch writes. That of 1.4.0 asks for
+   * full speed.
+   */
+  public static boolean isRequestOfSwitch(ByteString value) {
+    return value.equals(BEGIN_PACED) || value.equals(request(0));
+  }
+
+  /** Returns whether the snapshot is spread over time, so that it does not delay new writes. */
+  public boolean isPaced() {
+    return chunkBytes == PACED_CHUNK_BYTES;
   }
 
   /** Whether the snapshot begins here. */

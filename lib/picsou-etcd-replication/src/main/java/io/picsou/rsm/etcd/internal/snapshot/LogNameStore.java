@@ -77,7 +77,7 @@ public record LogNameStore(EtcdCaller etcd, String prefix) {
       if (owner != null
           && owner.connector().equals(connector)
           && marker.getModRevision() == stored.getModRevision()
-          && marker.getValue().equals(SnapshotMarker.request(0))) {
+          && SnapshotMarker.isRequestOfSwitch(marker.getValue())) {
         return Optional.of(log);
       }
     }

@@ -104,7 +104,7 @@ final class SnapshotChunkReader {
       estimate = new ScanEstimate(now);
       loggedNanos = now;
     }
-    if (marker.isEnd() || estimate == null) {
+    if (marker.isEnd() || marker.isPaced() || estimate == null) {
       return;
     }
     estimate.done(chunk.items().size());

@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.snapshot;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.StatusResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
@@ -31,6 +32,9 @@ import org.slf4j.LoggerFactory;
  * next marker. All replicas do the same, and one of them wins, so a snapshot continues as long as
  * any replica runs. It also starts a snapshot on request, periodically, or when the reader has lost
  * its offset.
+ *
+ * <p>A snapshot that only lets the topics fill a target later follows a {@link SnapshotPace}. Any
+ * other request replaces it with one at full speed.
  *
  * <p>No call blocks for long. After a retriable exception, the caller repeats the call. One thread
  * uses it, but any thread may call {@link #close}.
@@ -65,6 +69,10 @@ public final class SnapshotCoordinator implements AutoCloseable {
   private final SnapshotChunkReader chunks;
   private final SnapshotSelector selector;
   private final SnapshotSchedule schedule;
+  private final SnapshotPace pace;
+
+  /** Whether the size of the database has been requested for the current snapshot. */
+  private boolean isSized;
 
   /** The marker to write next, or null. */
   private SnapshotMarker nextMarker;
@@ -152,11 +160,13 @@ public final class SnapshotCoordinator implements AutoCloseable {
     this.resumes = resumes;
     this.chunks = new SnapshotChunkReader(requests, rsmId, keys);
     this.selector = new SnapshotSelector(keysDigest, CHUNK_BYTES);
+    this.pace = new SnapshotPace(config.getDuration(EtcdConfig.SNAPSHOT_INTERVAL));
     this.schedule =
         new SnapshotSchedule(
             requests,
             new SinkKeys(config.appliedPrefix(), rsmId).snapshotInterval(),
-            config.getDuration(EtcdConfig.SNAPSHOT_INTERVAL));
+            config.getDuration(EtcdConfig.SNAPSHOT_INTERVAL),
+            pace);
   }
 
   /** Returns a time that never steps, and that is high enough to mark a log as renumbered. */
@@ -226,13 +236,43 @@ public final class SnapshotCoordinator implements AutoCloseable {
   /** See {@link SnapshotChunkReader#read}. */
   public SnapshotChunk readChunk(long revision, SnapshotMarker marker, boolean withLeases)
       throws InterruptedException {
+    readDatabaseSize();
     return chunks.read(revision, marker, withLeases);
+  }
+
+  /** Without an answer, the pace keeps its last size. */
+  private void readDatabaseSize() throws InterruptedException {
+    if (isSized) {
+      return;
+    }
+    isSized = true;
+    try {
+      StatusResponse status = requests.status();
+      pace.setDatabaseBytes(
+          status.getDbSizeInUse() > 0 ? status.getDbSizeInUse() : status.getDbSize());
+    } catch (RsmException e) {
+      LOG.debug("Log {} cannot read the size of its database: {}", rsmId, e.getMessage());
+    }
+  }
+
+  /** Returns whether a paced snapshot waits before its next chunk. */
+  public boolean isPausing() {
+    return nextMarker != null
+        && nextMarker.isPaced()
+        && !nextMarker.isFirst()
+        && !nextMarker.isEnd()
+        && !pace.isDue(epochMicros() / 1_000);
   }
 
   /** Records that a marker has become an entry, and prepares the next marker. */
   public void onMarkerRead(long revision, SnapshotMarker marker, SnapshotChunk chunk) {
     nextMarker = marker.isEnd() ? null : marker.next(revision, chunk);
     chunks.recordProgress(marker, chunk);
+    if (marker.isEnd()) {
+      isSized = false;
+    } else {
+      pace.onChunk(marker.isFirst(), chunk.dataBytes(), epochMicros() / 1_000);
+    }
     expectedMarkerRevision = revision;
     isBetweenSnapshots = marker.isEnd();
     snapshotRequested = false;
@@ -300,7 +340,10 @@ public final class SnapshotCoordinator implements AutoCloseable {
       throws InterruptedException {
     boolean isFarBehind =
         state.revision() - last > ClusterWatch.MAX_LAG_REVISIONS && state.sink() == null;
-    boolean hasBegun = state.marker() != null && state.markerRevision() > last;
+    boolean hasBegun =
+        state.marker() != null
+            && state.markerRevision() > last
+            && !SnapshotMarker.isPacing(state.markerValue());
     return isFarBehind && (hasBegun || requestOnce(state));
   }
 
@@ -365,7 +408,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
         }
         nextMarker =
             isDue || mayBegin(state)
-                ? SnapshotMarker.first(shift, chunkBytes(state), keysDigest)
+                ? SnapshotMarker.first(shift, chunkBytes(state, isDue), keysDigest)
                 : null;
         if (state.markerRevision() == 0) {
           expectedMarkerRevision = 0; // The marker key was deleted, or never written.
@@ -376,13 +419,17 @@ public final class SnapshotCoordinator implements AutoCloseable {
       }
     }
     if (nextMarker != null
+        && !isPausing()
         && holdsName()
         && store.write(nextMarker.value(), expectedMarkerRevision)) {
       nextMarker = null;
     }
   }
 
-  private static int chunkBytes(SnapshotMarkerStore.State state) {
+  private static int chunkBytes(SnapshotMarkerStore.State state, boolean isPeriodic) {
+    if (isPeriodic || state.markerValue().equals(SnapshotMarker.BEGIN_PACED)) {
+      return SnapshotMarker.PACED_CHUNK_BYTES;
+    }
     return Math.max(CHUNK_BYTES, SnapshotMarker.requestedChunkBytes(state.markerValue()));
   }
 
@@ -432,6 +479,12 @@ public final class SnapshotCoordinator implements AutoCloseable {
     selector.onShiftSeen(SnapshotMarker.shiftIn(state.markerValue()));
     if (anchors != null) {
       selector.onShiftSeen(anchors.storedShift());
+    }
+    if (SnapshotMarker.isPacing(state.markerValue())) {
+      requestSentMicros = 0;
+      if (store.requestSnapshot(state) || !store.isRefused()) {
+        return 0; // A snapshot at full speed replaces the paced one.
+      }
     }
     SnapshotSelector.Step step =
         selector.next(state.marker(), state.revision(), last, epochMicros());

@@ -14,7 +14,10 @@ import org.slf4j.LoggerFactory;
 /**
  * Decides when a periodic snapshot is due. The beginning of the interval is stored in the source
  * cluster, so that a restart does not postpone the snapshot. A stored time counts only if it was
- * written after the last marker, because older releases take snapshots without it. Not thread-safe.
+ * written after the last marker, because older releases take snapshots without it.
+ *
+ * <p>Topics that retain one interval must always hold a complete snapshot. The interval therefore
+ * spans from the start of one paced snapshot to the end of the next. Not thread-safe.
  */
 final class SnapshotSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);
@@ -23,13 +26,15 @@ final class SnapshotSchedule {
   private final EtcdCaller source;
   private final ByteString key;
   private final long intervalMillis;
+  private final SnapshotPace pace;
 
   /** The revision of the marker after which the current interval began, and when it did. */
   private long markerRevision = UNKNOWN;
 
   private long beganMillis;
 
-  SnapshotSchedule(EtcdCaller source, ByteString key, Duration interval) {
+  SnapshotSchedule(EtcdCaller source, ByteString key, Duration interval, SnapshotPace pace) {
+    this.pace = pace;
     this.source = source;
     this.key = key;
     this.intervalMillis = interval.toMillis();
@@ -54,7 +59,7 @@ final class SnapshotSchedule {
         LOG.warn(
             "{}. Unless another source writes that key, a restart begins the snapshot interval again",
             e.getMessage());
-        beganMillis = nowMillis;
+        beganMillis = backdate(nowMillis);
       }
       markerRevision = lastMarker;
     }
@@ -78,10 +83,14 @@ final class SnapshotSchedule {
         && millis - nowMillis < intervalMillis) {
       return Math.min(millis, nowMillis);
     }
-    ByteString value = ByteString.copyFromUtf8("v1 " + nowMillis);
+    ByteString value = ByteString.copyFromUtf8("v1 " + backdate(nowMillis));
     source.call(
         "writing the key " + KeyText.of(key),
         Requests.compareAndPut(key, stored.getModRevision(), value).build());
-    return nowMillis;
+    return backdate(nowMillis);
+  }
+
+  private long backdate(long nowMillis) {
+    return nowMillis - 2 * pace.durationMillis();
   }
 }

@@ -1,0 +1,72 @@
+package io.picsou.rsm.etcd.internal.snapshot;
+
+import java.time.Duration;
+
+/**
+ * Spreads a paced snapshot over at most a quarter of the snapshot interval. The rate follows from
+ * the size of the database alone, so all replicas agree on it, also after a restart. Not
+ * thread-safe.
+ */
+final class SnapshotPace {
+  /** This is half a megabit per second. A smaller database ends its snapshot sooner. */
+  private static final double MIN_BYTES_PER_MILLI = (64 << 10) / 1_000.0;
+
+  /** etcd's default quota stands for the size of a database whose status the user may not read. */
+  private static final long ASSUMED_BYTES = 2L << 30;
+
+  /**
+   * The chunks of this much time may be sent at once. That makes up for slow polls, and covers a
+   * small database.
+   */
+  private static final long BURST_MILLIS = 3_000;
+
+  private final double maxMillis;
+  private long databaseBytes = ASSUMED_BYTES;
+  private double dueMillis;
+
+  /**
+   * The size of the latest snapshot so far. That of the database stands for a part that this
+   * replica has not read.
+   */
+  private long snapshotBytes;
+
+  /** Without an interval, a paced snapshot takes as long as a daily one. */
+  SnapshotPace(Duration interval) {
+    this.maxMillis = (interval.isZero() ? Duration.ofDays(1) : interval).toMillis() / 4.0;
+  }
+
+  void setDatabaseBytes(long bytes) {
+    databaseBytes = bytes;
+  }
+
+  /**
+   * Records a chunk, whichever replica has written its marker. A replica that reads a backlog waits
+   * only for the last chunk.
+   */
+  void onChunk(boolean isFirst, long bytes, long nowMillis) {
+    if (isFirst) {
+      snapshotBytes = bytes;
+      dueMillis = 0;
+    } else {
+      snapshotBytes = (snapshotBytes == 0 ? databaseBytes : snapshotBytes) + bytes;
+    }
+    dueMillis =
+        Math.max((double) (nowMillis - BURST_MILLIS), Math.min(dueMillis, (double) nowMillis))
+            + millisFor(bytes);
+  }
+
+  /** Returns whether the next chunk may follow. */
+  boolean isDue(long nowMillis) {
+    return nowMillis >= dueMillis;
+  }
+
+  /** Returns for how long a snapshot like the last one is expected to pause in total. */
+  long durationMillis() {
+    long bytes = Math.min(snapshotBytes, databaseBytes);
+    return Math.max(0, (long) millisFor(bytes) - BURST_MILLIS);
+  }
+
+  private double millisFor(long bytes) {
+    return bytes / Math.max(MIN_BYTES_PER_MILLI, databaseBytes / maxMillis);
+  }
+}

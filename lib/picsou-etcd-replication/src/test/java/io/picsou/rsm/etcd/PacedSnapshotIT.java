@@ -1,0 +1,135 @@
+package io.picsou.rsm.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.function.Predicate;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each test begins during a paced snapshot that would take two and a half minutes. */
+@Tag("slow")
+@Tag("ci")
+class PacedSnapshotIT {
+  private static final String MARKER = "picsou/applied/snapshot/a";
+
+  @TempDir Path directory;
+  private EtcdCluster from;
+  private EtcdCluster to;
+  private EtcdClient source;
+  private EtcdClient target;
+  private LogCopy copy;
+
+  private static String[] settings(Duration interval) {
+    return new String[] {
+      EtcdConfig.SNAPSHOT_INTERVAL,
+      Long.toString(interval.toMillis()),
+      EtcdConfig.HEARTBEAT_INTERVAL,
+      "1000",
+      EtcdConfig.ON_RESTORE,
+      "fail"
+    };
+  }
+
+  @BeforeEach
+  void start() {
+    from = EtcdCluster.start(directory.resolve("from"), 1);
+    to = EtcdCluster.start(directory.resolve("to"), 1);
+    source = from.client(0);
+    target = to.client(0);
+    for (int i = 0; i < 160; i++) {
+      source.put("k%03d".formatted(i), "x".repeat(60_000));
+    }
+    source.put("picsou/applied/interval/a", "v1 1");
+    copy = new LogCopy(from, 0, to, settings(Duration.ofDays(1))).start();
+    awaitMarker(each -> each.isPaced() && !each.isFirst());
+    writeAndAwait("first");
+  }
+
+  @AfterEach
+  void stop() {
+    copy.close();
+    source.close();
+    target.close();
+    from.close();
+    to.close();
+  }
+
+  private SnapshotMarker marker() {
+    return source.count(MARKER) == 0
+        ? null
+        : SnapshotMarker.find(source.get(MARKER).getValue()).orElse(null);
+  }
+
+  private SnapshotMarker awaitMarker(Predicate<SnapshotMarker> condition) {
+    return await()
+        .atMost(Duration.ofSeconds(60))
+        .failFast(() -> assertThat(copy.failure()).isNull())
+        .ignoreExceptions()
+        .until(this::marker, each -> each != null && condition.test(each));
+  }
+
+  private void writeAndAwait(String key) {
+    source.put(key, "1");
+    await().until(() -> target.count(key) == 1);
+  }
+
+  @Test
+  void writesOvertakeItAndARestartContinuesIt() {
+    long start = marker().start();
+    copy.close();
+    copy.start();
+    writeAndAwait("second");
+    assertThat(marker()).matches(each -> each.isPaced() && !each.isEnd());
+
+    copy.close();
+    copy = copy.with(from, 0, to, settings(Duration.ofSeconds(20))).start();
+
+    assertThat(awaitMarker(SnapshotMarker::isEnd).start()).isEqualTo(start);
+  }
+
+  @Test
+  void aRequestRunsAtFullSpeedAndTheNextIntervalLeavesTimeForPacing() {
+    source.put(MARKER, "begin");
+
+    assertThat(awaitMarker(SnapshotMarker::isEnd).isPaced()).isFalse();
+    long began =
+        await()
+            .until(
+                () -> SourceFact.decode(source.get("picsou/applied/interval/a").getValue()),
+                each -> each > 1);
+    assertThat(Duration.ofMillis(System.currentTimeMillis() - began))
+        .isBetween(Duration.ofMinutes(4), Duration.ofMinutes(10));
+  }
+
+  @Test
+  void aReplicaThatHasMissedRevisionsDoesNotWaitForIt() {
+    source.compact(source.get("first").getModRevision() - 1);
+
+    try (LogCopy late = new LogCopy(from, 0, null, settings(Duration.ofDays(1))).start()) {
+      assertThat(awaitMarker(SnapshotMarker::isEnd).isPaced()).isFalse();
+      await().until(() -> late.starts() > 0);
+    }
+  }
+
+  @Test
+  void aRestoreThatLosesOnlyItsMarkersIsAccepted() {
+    Etcdctl.save(from, directory.resolve("backup"));
+    SnapshotMarker saved = marker();
+    awaitMarker(each -> !each.equals(saved));
+    long lost = source.revision();
+    await().until(() -> copy.offset().sequence() >= lost);
+
+    from.restore(directory.resolve("backup"), true);
+
+    awaitMarker(SnapshotMarker::isEnd);
+    writeAndAwait("second");
+  }
+}

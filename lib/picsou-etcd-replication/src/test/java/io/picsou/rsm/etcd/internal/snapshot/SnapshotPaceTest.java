@@ -1,0 +1,76 @@
+package io.picsou.rsm.etcd.internal.snapshot;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
+import java.time.Duration;
+import java.util.SplittableRandom;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class SnapshotPaceTest {
+  private static final long CHUNK = SnapshotMarker.PACED_CHUNK_BYTES;
+  private static final long START = 1_800_000_000_000L;
+
+  private static SnapshotPace pace(long hours, long bytes) {
+    SnapshotPace pace = new SnapshotPace(Duration.ofHours(hours));
+    pace.setDatabaseBytes(bytes);
+    return pace;
+  }
+
+  /**
+   * An idle task looks at the pace once per second. The line has twice the rate that the snapshot
+   * needs.
+   */
+  @ParameterizedTest
+  @CsvSource({
+    "24, 100, 1600",
+    "24, 2048, 21600",
+    "24, 8192, 21600",
+    "1, 500, 900",
+    "0, 2048, 21600"
+  })
+  void endsInTimeAcrossRestartsWithoutQueueingUp(long hours, long mebibytes, long seconds) {
+    long bytes = mebibytes << 20;
+    double chunkMillis = 500.0 * seconds * CHUNK / bytes;
+    SplittableRandom random = new SplittableRandom(bytes);
+    SnapshotPace pace = pace(hours, bytes);
+    long now = START;
+    double lineFreeAt = 0;
+    for (long sent = 0; sent < bytes; sent += CHUNK) {
+      while (!pace.isDue(now)) {
+        now += 1_000;
+        if (random.nextInt(300) == 0) {
+          pace = pace(hours, bytes);
+        }
+      }
+      pace.onChunk(sent == 0, CHUNK, now);
+      lineFreeAt = Math.max(lineFreeAt, (double) now) + chunkMillis;
+      assertThat(lineFreeAt - now).isLessThan(5_000);
+    }
+
+    assertThat(now - START).isBetween(950 * seconds, 1_000 * seconds);
+    assertThat(pace.durationMillis()).isBetween(now - START - 3_000, 1_000 * seconds);
+  }
+
+  @Test
+  void aBacklogOfMarkersDelaysOnlyTheNextChunk() {
+    SnapshotPace pace = pace(24, 1_000 * CHUNK);
+    for (int i = 0; i < 500; i++) {
+      pace.onChunk(i == 0, CHUNK, START);
+    }
+
+    assertThat(pace.isDue(START + 1_999)).isFalse();
+    assertThat(pace.isDue(START + 2_001)).isTrue();
+  }
+
+  @Test
+  void aSmallSnapshotOfALargeDatabaseDoesNotPause() {
+    SnapshotPace pace = pace(24, 1L << 30);
+    pace.onChunk(true, CHUNK, START);
+
+    assertThat(pace.isDue(START)).isTrue();
+    assertThat(pace.durationMillis()).isZero();
+  }
+}
