@@ -63,7 +63,19 @@ final class LinkUpdate {
       } else {
         wanted.put(role, workers.accepted(link, role));
         wanted.get(role).putAll(TopicReplication.chosen(link, role, registered.get(role)));
+        keepFormerHeartbeat(role);
       }
+    }
+  }
+
+  /**
+   * The default of 1.4.0 only slows down new topics, so it is no reason to restart a running link.
+   */
+  private void keepFormerHeartbeat(ConnectorRole role) {
+    String key = ConnectMirror.GROUP_HEARTBEAT;
+    String former = "3000";
+    if (!link.isSetInFile(role, key) && former.equals(registered.get(role).get(key))) {
+      wanted.get(role).replace(key, former);
     }
   }
 

@@ -118,6 +118,16 @@ class LinkRepairTest {
   }
 
   @Test
+  void theFormerDefaultOfTheGroupHeartbeatRestartsNothing() throws InterruptedException {
+    begin();
+    model.settings(ETCD_SINK).put(ConnectMirror.GROUP_HEARTBEAT, "3000");
+
+    start();
+
+    assertThat(model.changes()).isZero();
+  }
+
+  @Test
   void aCutLineCausesOneHandover() throws InterruptedException {
     begin();
     model.setCut(true);

@@ -39,7 +39,7 @@ class SettingsCommandTest {
           "producer.override.delivery.timeout.ms", "" + Integer.MAX_VALUE,
           "producer.override.max.block.ms", "" + Long.MAX_VALUE,
           "producer.override.buffer.memory", "" + (32 << 20),
-          "consumer.override.heartbeat.interval.ms", "3000");
+          "consumer.override.heartbeat.interval.ms", "500");
 
   @TempDir Path directory;
 

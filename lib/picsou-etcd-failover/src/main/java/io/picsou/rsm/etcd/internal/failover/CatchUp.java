@@ -133,12 +133,16 @@ final class CatchUp {
       if (report.exceeds(copyReportInterval)) {
         report.reset();
         hurrySnapshot();
+        // Counting before the first entry would only delay the next report.
         Optional<CopyProgress> copied =
-            checkpoint.isIncomplete() ? readProgress() : Optional.empty();
+            checkpoint.isIncomplete() && position > 0 ? readProgress() : Optional.empty();
         sayOfTarget(
             copied
                 .map(each -> copy.describe(each, System.nanoTime()))
-                .orElse(Explanations.checkpoint(checkpoint())));
+                .orElse(
+                    position == 0
+                        ? "waiting for the tasks to start and deliver the first entry"
+                        : Explanations.checkpoint(checkpoint())));
       }
       Thread.sleep(checkpoint.isIncomplete() ? 2 * POLL_MILLIS : POLL_MILLIS);
     }
