@@ -154,13 +154,33 @@ record Handover(
                 timeout),
             standby);
     if (result.verdict() == Verdict.FAILED) {
-      if (LinkRepair.hasReadItsTopic(workers.find(link).get(ConnectorRole.ETCD_SINK), standby)) {
+      RegisteredConnector drained = workers.find(link).get(ConnectorRole.ETCD_SINK);
+      if (LinkRepair.hasReadItsTopic(drained, standby)) {
         throw new RepairNeededException(
             "The topic at %s has lost entries.".formatted(link.to().name()));
       }
-      throw failure(link, result.reason());
+      if (drained == null || !drained.runsAllTasks() || !standby.reports().isEmpty()) {
+        throw failure(link, result.reason());
+      }
+      // Tasks whose topic was deleted have no partition to report on.
+      if (canReplayAfterCheckpoint(link)) {
+        throw new RepairNeededException(
+            "The sink at %s cannot read its topic.".formatted(link.to().name()));
+      }
+      throw failure(
+          link,
+          result.reason()
+              + " If its topic is lost, first run this command with the previous pair file.");
     }
     return lastAtSource;
+  }
+
+  private boolean canReplayAfterCheckpoint(ConnectMirror link) throws InterruptedException {
+    Optional<Map<String, Object>> offset =
+        SourceOffsets.ofEtcdSource(
+            standby.checkpoint(), workers.offsets(link, ConnectorRole.ETCD_SOURCE));
+    return offset.isPresent()
+        && primary.canReplayAfter(SourceOffsets.revision(offset.get(), link.baseRevision()));
   }
 
   static Map<String, String> settingsForDrain(RegisteredConnector sink, LinkUpdate update) {

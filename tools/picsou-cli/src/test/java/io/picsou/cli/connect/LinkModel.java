@@ -167,6 +167,11 @@ final class LinkModel implements Standby {
         .forEach(each -> each.tailSet(entry, false).clear());
   }
 
+  void deleteTopic(ConnectorRole source) {
+    damaged.add(topic(source));
+    topics.remove(topic(source));
+  }
+
   void loseOffsets(ConnectorRole source) {
     running.remove(source);
     offsets.get(source).clear();

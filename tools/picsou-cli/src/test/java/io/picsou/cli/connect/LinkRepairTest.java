@@ -128,6 +128,23 @@ class LinkRepairTest {
   }
 
   @Test
+  void aHandoverLeavesALostTopicOnlyIfThePrimaryCanReplaceItsEntries() throws InterruptedException {
+    begin();
+    model.setCut(true);
+    model.deleteTopic(PICSOU_SOURCE);
+    file = HandoverTest.file("012", "01", false);
+    clusters.compacted = Long.MAX_VALUE;
+    assertThatThrownBy(this::start).hasMessageContaining("the previous pair file");
+
+    clusters.compacted = 0;
+    assertThatThrownBy(this::start).isInstanceOf(RepairNeededException.class);
+    repair(LinkModel.link(file), Damage.AT_STANDBY);
+
+    model.setCut(false);
+    assertFollows();
+  }
+
+  @Test
   void aCutLineCausesOneHandover() throws InterruptedException {
     begin();
     model.setCut(true);
