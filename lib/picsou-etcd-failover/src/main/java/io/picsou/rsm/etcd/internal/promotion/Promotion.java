@@ -56,6 +56,9 @@ public final class Promotion {
    */
   private final Map<ByteString, SoftReference<LeaseIndex>> indexes = new HashMap<>();
 
+  /** The index that was used last, which the garbage collector must not take. */
+  private LeaseIndex index;
+
   /** What {@link #readAhead} has found in those ranges. */
   private final Map<ByteString, PlainKeys> plainKeys = new HashMap<>();
 
@@ -113,7 +116,7 @@ public final class Promotion {
   private PromotionPlan plan(KvClient etcd, Standby standby, LongPredicate isKnown)
       throws InterruptedException {
     SoftReference<LeaseIndex> kept = indexes.get(standby.checkpointKey());
-    LeaseIndex index = kept == null ? null : kept.get();
+    index = kept == null ? null : kept.get();
     if (index == null) {
       index = new LeaseIndex(heapBytes);
       indexes.put(standby.checkpointKey(), new SoftReference<>(index));
@@ -187,6 +190,7 @@ public final class Promotion {
       long fence = Fence.isFence(checkpoint.getValue()) ? checkpoint.getModRevision() : 0;
       PromotionPlan plan = plan(etcd, standby, each -> each == fence || each == owner.acquiredAt());
       indexes.remove(standby.checkpointKey());
+      index = null;
       check(standby, plan);
       Verification verification = new Verification(etcd, standby, owner, plan, progress);
       PlainKeys known =
