@@ -88,11 +88,9 @@ final class LeaseCheck {
         && (original.leased() || !copy.leased())) {
       return Verdict.SAME;
     }
-    // A backup or an old primary has running leases, until records replace them.
+
     boolean mayLackRecord =
-        original.leased()
-            && stored == null
-            && (copy.leased() || original.revision() <= recordedAfter);
+        original.leased() && stored == null && original.revision() <= recordedAfter;
     return mayLackRecord ? Verdict.UNRECORDED : Verdict.DIFFERENT;
   }
 

@@ -89,6 +89,14 @@ final class MemberCheck implements AutoCloseable {
       } catch (UnansweredException e) {
         context.checkStopped(); // The request is still within its deadline.
       } catch (HistoryUnavailableException e) {
+        // After a linearizable read has begun, a healthy member has every revision of its peers.
+        if (e.getMessage().contains("future revision")) {
+          throw new RsmException(
+              "The target's member %s lacks revision %d, which another member has. Replace the damaged one."
+                  .formatted(endpoint, request.getRevision()),
+              false,
+              e);
+        }
         throw e;
       } catch (RsmException e) {
         notes.add(

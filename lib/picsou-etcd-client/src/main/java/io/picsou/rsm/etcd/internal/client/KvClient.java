@@ -131,10 +131,10 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   }
 
   /**
-   * Like {@link #calls}, for transactions that return keys. The response is null if it is too large
-   * for this client.
+   * Like {@link #calls}, for transactions that return keys. The response is null if it exceeds the
+   * given size.
    */
-  public List<TxnResponse> callsUnlessTooLarge(String what, List<TxnRequest> requests)
+  public List<TxnResponse> callsUnlessTooLarge(String what, List<TxnRequest> requests, int maxBytes)
       throws InterruptedException {
     return callAll(
         what,
@@ -142,7 +142,10 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
         (member, each) ->
             nullIf(
                 EtcdErrors::isResponseTooLarge,
-                member.kvAsync(each.getSerializedSize() + responseAllowanceBytes).txn(each)));
+                member
+                    .kvAsync(each.getSerializedSize() + responseAllowanceBytes)
+                    .withMaxInboundMessageSize(maxBytes)
+                    .txn(each)));
   }
 
   /** Returns the status of the current member. */

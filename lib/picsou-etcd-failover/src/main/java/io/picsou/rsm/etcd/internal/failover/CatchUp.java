@@ -221,12 +221,13 @@ final class CatchUp {
     }
     awaitSnapshot();
     promotion.run();
-    if (!live.prepare()) {
+    if (live.prepare()) {
+      // This reads what has changed during the comparison.
+      promotion.run();
+    } else {
       operator.say(
-          "Clients will wait while all keys are read again. To avoid that, use etcd users who may read all keys, and let the standby catch up first. If very many keys change, raise -Xmx in PICSOU_OPTS.");
+          "Clients will wait while all keys are read again, because this command cannot follow their changes. To avoid that, use etcd users who may read all keys and endpoints that keep a watch, and let the standby catch up first. If very many keys change, raise -Xmx in PICSOU_OPTS.");
     }
-    // This reads what has changed during the comparison.
-    promotion.run();
     hasReadAhead = true;
   }
 

@@ -4,7 +4,6 @@ import static io.picsou.rsm.etcd.internal.scan.ResumingComparison.CURRENT_REVISI
 
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
-import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.ChangeFeed.Change;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Status;
 import io.picsou.rsm.etcd.internal.scan.ProgressListener;
@@ -90,9 +89,8 @@ final class LiveComparison implements AutoCloseable {
   /**
    * Reads both sites, so that {@link #compare} needs only their changes.
    *
-   * @return false if that will have to read many keys, because a user may not watch all keys, or
-   *     because too many differ
-   * @throws RsmException if the watches keep failing
+   * @return false if that will have to read many keys, because a user may not watch all keys, the
+   *     watches keep failing, or too many keys differ
    */
   boolean prepare() throws InterruptedException {
     boolean mayWatch =
@@ -117,10 +115,8 @@ final class LiveComparison implements AutoCloseable {
         return true;
       }
     }
-    throw RsmException.fatal(
-        ("%s was not promoted, and clients may keep using %s. The switch needs a watch of each cluster, but lost one %d times."
-                + " Check that both are healthy, and that the network keeps up with their writes. Then repeat this command.")
-            .formatted(target.name(), source.name(), ATTEMPTS));
+    close();
+    return false;
   }
 
   private KeyJudge newJudge() throws InterruptedException {

@@ -31,7 +31,8 @@ public record ScopeCheck(Site primary, Site standby) {
                 && record.upstream().checkpoint().equals(standby.checkpointKey())
             ? record.scope()
             : null;
-    if (recorded == null ? named.isSameAs(Scope.ALL) || isScopeOfLog() : named.contains(recorded)) {
+    if (named.isSameAs(Scope.ALL)
+        || (recorded == null ? isScopeOfLog() : named.isSameAs(recorded))) {
       return Optional.empty();
     }
     String evidence =
@@ -39,18 +40,22 @@ public record ScopeCheck(Site primary, Site standby) {
             ? "%s has no record that the log replicates exactly %s".formatted(primary.name(), named)
             : "%s is a copy of %s, but the pair file selects %s"
                 .formatted(standby.name(), recorded, named);
-    if (recorded != null && !recorded.contains(named)) {
+    boolean isWider = recorded != null && named.contains(recorded);
+    if (recorded != null && !isWider && !recorded.contains(named)) {
       throw RsmException.fatal(evidence + ". Correct its prefixes.");
     }
     for (ByteString prefix : named.include()) {
       KeyIntervals keys = primary.replicatedKeys().within(KeyInterval.ofPrefix(prefix));
-      if (KeyCount.of(primary.etcd(), keys, 0) == 0) {
+      boolean isRecorded = recorded != null && recorded.include().contains(prefix);
+      if (!isRecorded && KeyCount.of(primary.etcd(), keys, 0) == 0) {
         throw RsmException.fatal(
             "%s, and no key has the prefix %s. Correct the prefixes of the pair file."
                 .formatted(evidence, KeyText.of(prefix)));
       }
     }
-    return Optional.of("Not checked: any other keys. " + evidence + ".");
+    return isWider
+        ? Optional.empty()
+        : Optional.of("Not checked: any other keys. " + evidence + ".");
   }
 
   /** Connectors that were registered by hand record only a digest of their prefixes. */

@@ -51,10 +51,16 @@ record CreationOrder(List<LeasedKey> recreated, List<Round> rounds) {
   /** Keys that may share a revision. */
   record Round(Write write, List<LeasedKey> keys) {}
 
-  static CreationOrder of(List<LeasedKey> keys, ToLongFunction<LeasedKey> ttl) {
+  /**
+   * Plans the order of the keys that are not attached yet.
+   *
+   * @param records the number of all lease records. A repeated promotion must form the same
+   *     directories, or it could create a key again whose successor is attached already
+   */
+  static CreationOrder of(List<LeasedKey> keys, int records, ToLongFunction<LeasedKey> ttl) {
     Map<ByteString, List<LeasedKey>> directories = new LinkedHashMap<>();
     for (LeasedKey key : keys) {
-      ByteString name = keys.size() <= FEW_KEYS ? ByteString.EMPTY : key.directory();
+      ByteString name = records <= FEW_KEYS ? ByteString.EMPTY : key.directory();
       directories.computeIfAbsent(name, unused -> new ArrayList<>(1)).add(key);
     }
     directories.values().forEach(each -> each.sort(comparingLong(key -> key.lease().created())));

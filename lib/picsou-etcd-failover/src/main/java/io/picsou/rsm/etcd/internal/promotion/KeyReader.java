@@ -22,10 +22,13 @@ import java.util.function.Function;
  * cancelled. Not thread-safe.
  */
 final class KeyReader {
-  /** Each response can be as large as the client accepts, so this number bounds the memory. */
   private static final int IN_FLIGHT = 4;
 
   private static final int RESPONSE_BYTES = 512 << 10;
+
+  /** A larger response with several keys is rejected, which bounds the memory. */
+  private static final int MAX_RESPONSE_BYTES = 4 << 20;
+
   private static final int MAX_KEYS_PER_REQUEST = 128;
   private static final int OPERATION_BYTES = 16;
   private static final String READING = "reading leased keys";
@@ -45,16 +48,22 @@ final class KeyReader {
   <T> void read(List<T> items, Function<T, ByteString> name, BiConsumer<T, KeyValue> consumer)
       throws InterruptedException {
     int done = 0;
+    // Requests stay below a lowered ceiling until they have passed the keys of a rejected one.
+    int ceiling = MAX_KEYS_PER_REQUEST;
+    int rejectedUpTo = 0;
     while (done < items.size()) {
       List<TxnRequest> requests =
           requests(Lists.transform(items.subList(done, items.size()), name::apply));
       List<TxnResponse> responses =
           keysPerRequest == 1
               ? etcd.calls(READING, requests)
-              : etcd.callsUnlessTooLarge(READING, requests);
+              : etcd.callsUnlessTooLarge(READING, requests, MAX_RESPONSE_BYTES);
+      int sent = keysPerRequest;
       for (TxnResponse response : responses) {
         if (response == null) {
-          keysPerRequest = 1;
+          ceiling = Math.max(1, sent / 8);
+          keysPerRequest = ceiling;
+          rejectedUpTo = done + sent;
           break;
         }
         int keys = response.getResponsesCount() - 1;
@@ -63,7 +72,8 @@ final class KeyReader {
               items.get(done++), Requests.firstKey(response.getResponses(i).getResponseRange()));
         }
         long fitting = (long) RESPONSE_BYTES * keys / response.getSerializedSize();
-        keysPerRequest = (int) Math.max(1, Math.min(fitting, MAX_KEYS_PER_REQUEST));
+        int limit = Math.min(2 * sent, done < rejectedUpTo ? ceiling : MAX_KEYS_PER_REQUEST);
+        keysPerRequest = (int) Math.max(1, Math.min(fitting, limit));
       }
     }
   }

@@ -130,6 +130,10 @@ final class LeaseIndex {
             (2 * needed >> 30) + 1));
   }
 
+  int size() {
+    return keys.size();
+  }
+
   /** Returns null if the key has no record. */
   LeasedKey get(ByteString name) {
     return keys.get(name);

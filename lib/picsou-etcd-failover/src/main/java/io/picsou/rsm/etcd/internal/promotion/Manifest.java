@@ -15,15 +15,26 @@ import java.util.regex.Pattern;
  * @param plainKeys the number of keys without a lease
  * @param plainSum the sum of their hashes, or null if they were only counted
  * @param leased the keys that had a lease at the source
+ * @param isAttached whether the leased keys are attached and verified, so that their records may be
+ *     gone. The stored form then ends in {@code attached}
  */
-record Manifest(long fence, long time, long plainKeys, Long plainSum, Checksum leased) {
+record Manifest(
+    long fence, long time, long plainKeys, Long plainSum, Checksum leased, boolean isAttached) {
   private static final Pattern FORM =
       Pattern.compile(
           "v([12]) fence=(\\d{1,18}) time=(\\d{1,18}) plain=(\\d{1,18})(?::([0-9a-f]{1,16}))?"
-              + " leased=(\\d{1,18}):([0-9a-f]{1,16})");
+              + " leased=(\\d{1,18}):([0-9a-f]{1,16})( attached)?");
 
   Manifest(long fence, long time, Checksum plain, Checksum leased) {
-    this(fence, time, plain.keys(), plain.sum(), leased);
+    this(fence, time, plain.keys(), plain.sum(), leased, false);
+  }
+
+  Manifest withPlain(Checksum plain) {
+    return new Manifest(fence, time, plain.keys(), plain.sum(), leased, isAttached);
+  }
+
+  Manifest attached() {
+    return new Manifest(fence, time, plainKeys, plainSum, leased, true);
   }
 
   /** Returns null if the plain keys were only counted. */
@@ -33,13 +44,14 @@ record Manifest(long fence, long time, long plainKeys, Long plainSum, Checksum l
 
   ByteString encode() {
     return ByteString.copyFromUtf8(
-        "v%s fence=%s time=%s plain=%s leased=%s"
+        "v%s fence=%s time=%s plain=%s leased=%s%s"
             .formatted(
                 plainSum == null ? 2 : 1,
                 fence,
                 time,
                 plainSum == null ? plainKeys : plain(),
-                leased));
+                leased,
+                isAttached ? " attached" : ""));
   }
 
   /** Parses a stored value. Returns null if it is not a manifest. */
@@ -53,6 +65,7 @@ record Manifest(long fence, long time, long plainKeys, Long plainSum, Checksum l
         Long.parseLong(fields.group(3)),
         Long.parseLong(fields.group(4)),
         fields.group(5) == null ? null : Long.parseUnsignedLong(fields.group(5), 16),
-        new Checksum(Long.parseLong(fields.group(6)), Long.parseUnsignedLong(fields.group(7), 16)));
+        new Checksum(Long.parseLong(fields.group(6)), Long.parseUnsignedLong(fields.group(7), 16)),
+        fields.group(8) != null);
   }
 }

@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
+import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RequestOp;
@@ -9,6 +10,7 @@ import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.scan.ProgressListener;
+import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.lang.ref.SoftReference;
 import java.time.Duration;
@@ -140,13 +142,19 @@ public final class Promotion {
    */
   public void report(Standby standby, Consumer<String> out) throws InterruptedException {
     try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
+      long start = System.nanoTime();
       PromotionPlan plan = plan(etcd, standby, revision -> false);
+      // Without a watch, the leased keys are read again after the last write.
+      Duration reads =
+          standby.isSourceLost() || ClusterWatch.isAllowed(etcd)
+              ? Duration.ZERO
+              : Duration.ofNanos(System.nanoTime() - start);
       boolean compacts = !skipped.contains(Skip.COMPACTION) && plan.compaction().isAllowed();
       out.accept(Readiness.lag(standby, plan.revision()));
       out.accept(Readiness.gap(plan.revision(), compacts));
       out.accept(Readiness.leases(plan, "to restore"));
       PlainKeys known = plan.knownPlainKeys(null, 0);
-      long start = System.nanoTime();
+      start = System.nanoTime();
       PlainKeys plain = known == null ? plan.readPlainKeys(0) : known;
       Duration scan = Duration.ofNanos(System.nanoTime() - start);
       long reserved = ofOtherRanges(leaseBytes, standby) + ofOtherRanges(rewriteBytes, standby);
@@ -164,7 +172,7 @@ public final class Promotion {
       out.accept(
           Readiness.space(plan.storage(), plan.revisionGrowth() + plan.leaseGrowth() + growth));
       boolean scans = standby.isSourceLost() || plan.knownPlainKeys(plain, reserved) == null;
-      out.accept(Readiness.duration(plan, scans ? scan : Duration.ZERO, rewritten, growth));
+      out.accept(Readiness.duration(plan, scans ? reads.plus(scan) : reads, rewritten, growth));
       Readiness.ownKeys(plain).ifPresent(out);
       plan.warnings().forEach(out);
       check(standby, plan);
@@ -212,18 +220,16 @@ public final class Promotion {
         out.accept(verification.finish(isAsPlanned));
       }
 
-      if (plan.keysLeftWithoutLease() == 0) {
+      if (plan.keysLeftWithoutLease() == 0
+          && Iterables.size(plan.leases().all()) > RECORDS_PER_DELETION) {
+        verification.releaseRecords();
         deleteMostRecords(owner, standby, plan.leases());
       }
       return compact(owner, standby, plan.compaction(), out) && revision.isReachable();
     }
   }
 
-  /**
-   * Leaves only as many lease records as {@link #cleanup} can delete at once. All keys are attached
-   * and verified by now. The manifest goes with the first records, so a repeated attempt makes a
-   * new one.
-   */
+  /** Leaves only as many lease records as {@link #cleanup} can delete at once. */
   private void deleteMostRecords(Ownership owner, Standby standby, RecordedLeases leases)
       throws InterruptedException {
     List<ByteString> names = new ArrayList<>();
@@ -234,9 +240,7 @@ public final class Promotion {
       KeyInterval records =
           new KeyInterval(
               layout.record(names.get(end - RECORDS_PER_DELETION)), layout.record(names.get(end)));
-      owner.commit(
-          "deleting lease records",
-          List.of(Requests.delete(standby.manifestKey()), Requests.deleteRange(records)));
+      owner.commit("deleting lease records", List.of(Requests.deleteRange(records)));
       progress.onProgress(
           "deleting lease records", (long) end + RECORDS_PER_DELETION, names.size());
     }

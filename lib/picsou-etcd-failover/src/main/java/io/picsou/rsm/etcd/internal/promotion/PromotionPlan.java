@@ -93,10 +93,10 @@ final class PromotionPlan {
     this.storage = Storage.read(standby.config());
   }
 
-  private static CreationOrder order(RecordedLeases restored, Set<Skip> without) {
+  private CreationOrder order(RecordedLeases restored, Set<Skip> without) {
     return without.contains(Skip.ORDER)
         ? CreationOrder.unchanged(restored.keys(), restored::ttl)
-        : CreationOrder.of(restored.keys(), restored::ttl);
+        : CreationOrder.of(restored.keys(), index.size(), restored::ttl);
   }
 
   private RecordedLeases leases(Set<Skip> without) {

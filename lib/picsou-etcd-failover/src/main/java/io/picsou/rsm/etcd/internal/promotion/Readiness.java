@@ -130,7 +130,7 @@ final class Readiness {
   /**
    * Estimates the time from the fence until clients may write.
    *
-   * @param scan how long the promotion reads the keys without a lease
+   * @param scan how long the promotion reads keys
    */
   static String duration(
       PromotionPlan plan, Duration scan, long rewrittenKeys, long rewrittenBytes) {

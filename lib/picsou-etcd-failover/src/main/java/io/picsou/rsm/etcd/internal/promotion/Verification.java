@@ -72,7 +72,13 @@ final class Verification {
     PlainKeys plain = known;
     if (untouched && known != null) {
       manifest =
-          new Manifest(fence, time, Math.max(0, countKeys(fence) - leased.keys()), null, leased);
+          new Manifest(
+              fence,
+              time,
+              Math.max(0, countKeys(fence) - leased.keys()),
+              null,
+              leased,
+              /* isAttached= */ false);
     } else {
       plain = plan.readPlainKeys(untouched ? fence : 0);
       manifest = new Manifest(fence, time, plain.checksum(), leased);
@@ -99,11 +105,16 @@ final class Verification {
     PlainKeys plain = plan.readPlainKeys(0);
     if (manifest.plain() == null && !plain.outdated().isEmpty() && !plan.skips(Skip.VERIFICATION)) {
       failOn(comparePlainKeys());
-      manifest =
-          new Manifest(manifest.fence(), manifest.time(), plain.checksum(), manifest.leased());
+      manifest = manifest.withPlain(plain.checksum());
       storeManifest();
     }
     return plain;
+  }
+
+  /** Records that a repeated attempt needs no lease record. Call it after {@link #finish}. */
+  void releaseRecords() throws InterruptedException {
+    manifest = manifest.attached();
+    storeManifest();
   }
 
   private void storeManifest() throws InterruptedException {
@@ -157,6 +168,14 @@ final class Verification {
     owner.reportTo(null);
     if (isAsPlanned && audit != null && audit.holdsUpTo(RevisionPlan.revision(etcd, standby))) {
       return summary(plan.leases().keys().size() - expiredKeys, expiredKeys);
+    }
+    if (manifest.isAttached()) {
+      failOn(comparePlainKeys());
+      return String.format(
+          Locale.ROOT,
+          "verified: %,d keys without a lease are as at the fence; an earlier attempt has finished the %,d others",
+          manifest.plainKeys(),
+          manifest.leased().keys());
     }
     LeasedKeys found = new LeasedKeys();
     new LeaseReader(etcd, standby, plan.limits()).readAll(found::add, progress);
@@ -218,13 +237,18 @@ final class Verification {
 
   /** The keys are unchanged if they are as many as at the fence, and none was written since. */
   private String compareRevisions() throws InterruptedException {
-    Page.Reader reader = plan.keysExcept(plan.index()::isLeased, 0, /* keysOnly= */ true);
+    // etcd 3.7 reports a lease only together with the value.
+    Page.Reader reader =
+        plan.keysExcept(plan.index()::isLeased, 0, /* keysOnly= */ !manifest.isAttached());
     long keys = 0;
     boolean isWritten = false;
     Page page;
     do {
       page = reader.next();
       for (Page.Item key : page.items()) {
+        if (manifest.isAttached() && key.leased() && key.revision() > manifest.fence()) {
+          continue;
+        }
         boolean isOwn = standby.isOwnKey().test(key);
         keys += isOwn && key.created() > manifest.fence() ? 0 : 1;
         isWritten |= !isOwn && key.revision() > manifest.fence();

@@ -1,7 +1,6 @@
 package io.picsou.rsm.etcd.internal.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
@@ -223,7 +222,7 @@ class ComparisonsIT {
   }
 
   @Test
-  void aPreparationThatKeepsLosingItsWatchFails() {
+  void aPreparationThatKeepsLosingItsWatchSaysSo() throws InterruptedException {
     Path backup = directory.resolve("backup");
     Etcdctl.save(b, backup);
     atB.put("other", "lost");
@@ -238,7 +237,7 @@ class ComparisonsIT {
           }
         };
     try (LiveComparison live = new LiveComparison(site(a), site(b), restoreAtTheEnd)) {
-      assertThatThrownBy(live::prepare).hasMessageContaining("clients may keep using");
+      assertThat(live.prepare()).isFalse();
     }
   }
 }

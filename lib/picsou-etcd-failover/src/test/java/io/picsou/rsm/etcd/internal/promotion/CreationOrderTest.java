@@ -8,6 +8,7 @@ import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -25,14 +26,30 @@ class CreationOrderTest {
   }
 
   private static CreationOrder order(List<LeasedKey> keys) {
-    return CreationOrder.of(keys, key -> 60);
+    return CreationOrder.of(keys, keys.size(), key -> 60);
+  }
+
+  @Test
+  void noRemainderOfOrderedDirectoriesIsCreatedAgain() {
+    // Each directory is in order, but the standby has created the directories in reverse.
+    List<LeasedKey> keys =
+        IntStream.range(0, 250)
+            .mapToObj(i -> key(i / 2 + "/" + i, 10 + i, 1_000 - i / 2 * 2 + i % 2))
+            .toList();
+    Random random = new Random(1);
+    for (int round = 0; round < 20; round++) {
+      List<LeasedKey> pending = keys.stream().filter(key -> random.nextBoolean()).toList();
+      assertThat(CreationOrder.of(pending, keys.size(), key -> 60).recreated()).isEmpty();
+    }
   }
 
   @Test
   void directoriesWithAShortLeaseComeLast() {
     List<LeasedKey> keys = new ArrayList<>(List.of(key("lock/b", 1, 5), key("lock/a", 2, 5)));
     IntStream.range(0, 300).forEach(i -> keys.add(key("events/" + i, 10 + i, 5)));
-    assertThat(CreationOrder.of(keys, key -> key.equals(keys.get(1)) ? 15 : 3_600).rounds())
+    assertThat(
+            CreationOrder.of(keys, keys.size(), key -> key.equals(keys.get(1)) ? 15 : 3_600)
+                .rounds())
         .flatMap(CreationOrder.Round::keys)
         .hasSize(302)
         .endsWith(keys.get(0), keys.get(1));

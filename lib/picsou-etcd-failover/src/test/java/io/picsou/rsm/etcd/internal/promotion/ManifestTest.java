@@ -17,7 +17,8 @@ class ManifestTest {
     Manifest manifest =
         new Manifest(number, number / 2, new Checksum(number / 3, sum), new Checksum(1, ~sum));
     assertThat(Manifest.decode(manifest.encode())).isEqualTo(manifest);
-    Manifest counted = new Manifest(number, number / 2, number / 3, null, new Checksum(1, sum));
+    Manifest counted =
+        new Manifest(number, number / 2, number / 3, null, new Checksum(1, sum), sum < 0);
     assertThat(Manifest.decode(counted.encode())).isEqualTo(counted);
   }
 
@@ -26,7 +27,7 @@ class ManifestTest {
     assertThat(Manifest.decode(copyFromUtf8("v1 fence=7 time=9 plain=2:1f leased=0:0")))
         .isEqualTo(new Manifest(7, 9, new Checksum(2, 31), Checksum.EMPTY));
     assertThat(Manifest.decode(copyFromUtf8("v2 fence=7 time=9 plain=2 leased=0:0")))
-        .isEqualTo(new Manifest(7, 9, 2, null, Checksum.EMPTY));
+        .isEqualTo(new Manifest(7, 9, 2, null, Checksum.EMPTY, false));
     assertThat(Manifest.decode(copyFromUtf8("v1 fence=7 time=9 plain=2 leased=0:0"))).isNull();
   }
 

@@ -162,7 +162,7 @@ class LargePromotionIT {
     BumpedRange range = range("a/");
     range.addLeased(0, LEASED, 1);
     for (int i = 49; i < LEASED; i += 50) {
-      range.addLeased(i, i + 1, 200_000);
+      range.addLeased(i, i + 1, 500_000);
     }
     EtcdConfig small =
         EtcdConfig.of(
@@ -195,6 +195,10 @@ class LargePromotionIT {
         .isInstanceOf(CancellationException.class);
     assertThat(client.count(records)).isEqualTo(50);
 
+    client.put(range.plain(0), "foreign");
+    assertThatThrownBy(() -> Pair.prepareClients(range.standby(), output::add))
+        .hasMessageContaining("1 keys without a lease instead of 0");
+    client.delete(range.plain(0));
     assertThat(Pair.prepareClients(range.standby(), output::add)).isTrue();
 
     range.assertRestored(keys);
