@@ -73,7 +73,7 @@ record Keyspace(long revision, Map<String, KeyValue> keys) {
     return follows(log) && value(APPLIED + "state/" + log).equals("v1 complete");
   }
 
-  boolean isDemotedBy(String log) {
-    return value(APPLIED + "role/" + log).contains("role=demoted");
+  String roleRecord(String otherLog) {
+    return value(APPLIED + "role/" + otherLog);
   }
 }

@@ -65,6 +65,11 @@ class LifeCycleIT {
         "start restore:recent promote repeat-promotion heal restore:empty overwrite heal");
   }
 
+  @Test
+  void aHandoverRepairsALostTopic() throws Exception {
+    run("lost-topic", "start delete-topics:standby hand-over heal");
+  }
+
   private static void run(String name, String plan) throws Exception {
     LifeCycle.run(WORK.resolve(name), 1, Plan.parse(plan));
   }

@@ -14,11 +14,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
+import java.util.regex.Pattern;
 
 /** The procedures of docs/operations.md and docs/troubleshooting.md, which keep the roles. */
 final class Operations {
   private static final long BUMP = 1_000_000_000_000L;
   private static final int MAX_AGE_SECONDS = 10;
+  private static final String RETENTION = "topic.creation.default.retention.ms";
+  private static final Pattern HANDOVER_REFUSALS =
+      Pattern.compile("must deliver its entries first|with the previous pair file");
 
   private final Deployment pair;
   private final Clients clients;
@@ -51,6 +55,10 @@ final class Operations {
       result.assertFailure();
       return;
     }
+    if (mayRefuseHandover() && HANDOVER_REFUSALS.matcher(result.output()).find()) {
+      catchUpWithPreviousFile();
+      result = commands.start(KillPoint.NONE, PATIENT);
+    }
     result.assertSuccess();
     assertStandbyHas(position);
     causes.started();
@@ -58,6 +66,25 @@ final class Operations {
       hasStarted = true;
       causes.gap = false;
     }
+  }
+
+  /** Returns whether the pair file needs new topics, which the primary may be unable to fill. */
+  boolean mayRefuseHandover() {
+    return causes.gap && !registeredRetention().equals(Long.toString(retentionMillis));
+  }
+
+  private void catchUpWithPreviousFile() throws IOException, InterruptedException {
+    pair.set(RETENTION, registeredRetention());
+    commands.start(KillPoint.NONE, PATIENT).assertSuccess();
+    pair.set(RETENTION, Long.toString(retentionMillis));
+  }
+
+  private String registeredRetention() {
+    return pair.primary().kafka().connectors().stream()
+        .filter(connector -> connector.name().endsWith("-etcd-source"))
+        .map(connector -> connector.setting(RETENTION))
+        .findAny()
+        .orElse(Long.toString(retentionMillis));
   }
 
   void stop() throws IOException, InterruptedException {
@@ -70,7 +97,7 @@ final class Operations {
   }
 
   void handOver(KillPoint killPoint) throws IOException, InterruptedException {
-    pair.set("topic.creation.default.retention.ms", Long.toString(++retentionMillis));
+    pair.set(RETENTION, Long.toString(++retentionMillis));
     start(killPoint);
   }
 
@@ -170,6 +197,6 @@ final class Operations {
   private static void assertNoFalseAlarm(Result result) {
     assertThat(result.output())
         .as("the advice for a primary that has lost nothing")
-        .doesNotContain("--replace");
+        .doesNotContain("has lost data", "another history", "was restored");
   }
 }

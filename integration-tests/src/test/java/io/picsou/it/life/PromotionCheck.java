@@ -25,7 +25,7 @@ final class PromotionCheck {
     Keyspace before = etcd.read();
     String log = pair.otherThan(site).name();
     wasComplete = before.isCompleteCopyOf(log);
-    wasDemoted = before.isDemotedBy(log);
+    wasDemoted = before.roleRecord(log).contains("role=demoted");
   }
 
   void afterSwitch(String output) {

@@ -59,7 +59,7 @@ final class Runbook {
   }
 
   private void switchTo(Site site, KillPoint killPoint) throws IOException, InterruptedException {
-    if (!causes.damaged.isEmpty() && !pair.isBlocked()) {
+    if (!pair.isBlocked() && (!causes.damaged.isEmpty() || operations.mayRefuseHandover())) {
       operations.start(KillPoint.NONE);
     }
     unfinishedSwitch = site;
@@ -76,13 +76,14 @@ final class Runbook {
   void assessLostData() throws IOException, InterruptedException {
     dataIsLost = true;
     commands.run("status", PATIENT).assertFailure();
-    for (Result result :
-        List.of(
-            commands.start(KillPoint.NONE, PATIENT),
-            commands.run("failover", pair.standby().name(), PATIENT))) {
-      result.assertFailure();
-      assertThat(result.output()).contains("--lost", "--replace");
-    }
+    Result start = commands.start(KillPoint.NONE, PATIENT);
+    start.assertFailure();
+    assertThat(start.output()).contains("--lost", "--replace");
+    Result failover = commands.run("failover", pair.standby().name(), PATIENT);
+    failover.assertFailure();
+    // Without a role record, the advice is the start above.
+    boolean hasRole = !pair.primary().etcd().read().roleRecord(pair.standby().name()).isEmpty();
+    assertThat(failover.output()).contains("--lost", hasRole ? "--replace" : "connect start");
   }
 
   /** The operator first repairs the standby's site, except for a lost member. */
