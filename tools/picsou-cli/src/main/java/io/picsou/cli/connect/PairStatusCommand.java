@@ -264,7 +264,9 @@ final class PairStatusCommand implements Callable<Integer> {
     if (!copy.isStandby()) {
       problems.add("%s is not a standby of %s.".formatted(link.to(), link.from()));
     } else if (copy.isIncomplete()) {
-      problems.add("The copy in %s is incomplete.".formatted(link.to()));
+      problems.add(
+          "The copy in %s is incomplete. If it advances slowly, run picsou connect start."
+              .formatted(link.to()));
     } else if (maxAgeSeconds > 0 && copy.ageSeconds() == null) {
       problems.add("The copy has no usable heartbeat. To accept that, add --max-age-seconds=0.");
     } else if (maxAgeSeconds > 0 && copy.ageSeconds() > maxAgeSeconds) {

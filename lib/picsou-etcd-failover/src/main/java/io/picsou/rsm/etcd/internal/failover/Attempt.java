@@ -131,8 +131,13 @@ final class Attempt implements AutoCloseable {
       return Outcome.DONE;
     }
     if (observed.forward().equals(Connectors.UNOBSERVED)) {
-      for (Side side : Side.values()) {
-        replication.observe(side, observed.source(), observed.target());
+      try {
+        for (Side side : Side.values()) {
+          replication.observe(side, observed.source(), observed.target());
+        }
+      } catch (RsmException e) {
+        context.operator().say("The old connectors remain until the failback: " + e.getMessage());
+        return Outcome.DONE;
       }
     }
     replication.removeConnectors();

@@ -11,8 +11,8 @@ import io.picsou.rsm.etcd.internal.history.Heartbeats;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
-import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -25,6 +25,9 @@ final class CatchUp {
 
   /** A switch does not wait for a snapshot that needs longer than this for one percent. */
   private static final Duration SNAPSHOT_STALL = Duration.ofSeconds(15);
+
+  /** A copy whose last heartbeat is older than this may have a backlog. */
+  private static final Duration BACKLOG_AGE = Duration.ofSeconds(15);
 
   private final Site source;
   private final Site target;
@@ -150,12 +153,8 @@ final class CatchUp {
 
   /** An incomplete copy must not wait for a paced snapshot. */
   private void hurrySnapshot() throws InterruptedException {
-    if (!target.isMirror()
-        && target
-            .etcd()
-            .get("reading the state of the copy", target.sinkKeys().state(), 0)
-            .getValue()
-            .equals(SinkKeys.INCOMPLETE)) {
+    Checkpoint checkpoint = targetStore.read(source).state().checkpoint();
+    if (!target.isMirror() && checkpoint != null && checkpoint.isIncomplete()) {
       new LogSource(source.etcd(), target.sinkKeys()).hurrySnapshot();
     }
   }
@@ -346,9 +345,13 @@ final class CatchUp {
       Timer quiet = new Timer();
       long position = -1;
       long lastStep = 0;
+      boolean standsStill = false;
       while (!quiet.exceeds(QUIET_PERIOD)) {
         Checkpoint now = checkpointUnlessEmpty();
-        if (now != null && isHeartbeat(position, now)) {
+        // Chunks that come without a pause are a backlog too.
+        boolean isPaced = standsStill && now != null && isPacedChunk(position, now);
+        standsStill = now != null && now.position() == position;
+        if (isPaced || (now != null && isHeartbeat(position, now))) {
           position = now.position();
         } else if (now != null && (now.position() != position || step(now) != lastStep)) {
           position = now.position();
@@ -372,18 +375,26 @@ final class CatchUp {
     return drained;
   }
 
-  /**
-   * Heartbeats and paced snapshots keep moving a checkpoint after the clients have stopped, which
-   * is no progress.
-   */
+  /** Heartbeats keep moving a checkpoint after the clients have stopped, which is no progress. */
   private boolean isHeartbeat(long positionBefore, Checkpoint checkpoint)
       throws InterruptedException {
-    if (checkpoint.position() - positionBefore > Heartbeats.MAX_STEP) {
-      return false;
-    }
-    boolean mayBePaced = checkpoint.origin() == null && !checkpoint.isIncomplete();
-    return isWrittenWith(checkpoint, CopyAge.key(target.config(), checkpoint.key()))
-        || (mayBePaced && isWrittenWith(checkpoint, target.sinkKeys(checkpoint.key()).unchanged()));
+    return checkpoint.position() - positionBefore <= Heartbeats.MAX_STEP
+        && isWrittenWith(checkpoint, CopyAge.key(target.config(), checkpoint.key()));
+  }
+
+  /**
+   * A paced snapshot does that too. But the chunks that reach an old copy are a backlog, which
+   * writes may follow.
+   */
+  private boolean isPacedChunk(long positionBefore, Checkpoint checkpoint)
+      throws InterruptedException {
+    return checkpoint.origin() == null
+        && !checkpoint.isIncomplete()
+        && checkpoint.position() - positionBefore <= Heartbeats.MAX_STEP
+        && isWrittenWith(checkpoint, target.sinkKeys(checkpoint.key()).unchanged())
+        && CopyAge.read(target.etcd(), CopyAge.key(target.config(), checkpoint.key()))
+            .filter(time -> time.plus(BACKLOG_AGE).isBefore(Instant.now()))
+            .isEmpty();
   }
 
   private boolean isWrittenWith(Checkpoint checkpoint, ByteString key) throws InterruptedException {

@@ -74,6 +74,8 @@ public final class SnapshotCoordinator implements AutoCloseable {
   /** Whether the size of the database has been requested for the current snapshot. */
   private boolean isSized;
 
+  private boolean pacesPeriodicSnapshots = true;
+
   /** The marker to write next, or null. */
   private SnapshotMarker nextMarker;
 
@@ -236,23 +238,30 @@ public final class SnapshotCoordinator implements AutoCloseable {
   /** See {@link SnapshotChunkReader#read}. */
   public SnapshotChunk readChunk(long revision, SnapshotMarker marker, boolean withLeases)
       throws InterruptedException {
-    readDatabaseSize();
-    return chunks.read(revision, marker, withLeases);
+    SnapshotChunk chunk = chunks.read(revision, marker, withLeases);
+    readDatabaseSize(marker.isPaced());
+    return chunk;
   }
 
-  /** Without an answer, the pace keeps its last size. */
-  private void readDatabaseSize() throws InterruptedException {
+  /** Without an answer, the pace keeps its last size, and a snapshot that needs it asks again. */
+  private void readDatabaseSize(boolean isNeeded) throws InterruptedException {
     if (isSized) {
       return;
     }
-    isSized = true;
     try {
       StatusResponse status = requests.status();
       pace.setDatabaseBytes(
           status.getDbSizeInUse() > 0 ? status.getDbSizeInUse() : status.getDbSize());
+      isSized = true;
     } catch (RsmException e) {
+      isSized = !isNeeded || !e.retriable();
       LOG.debug("Log {} cannot read the size of its database: {}", rsmId, e.getMessage());
     }
+  }
+
+  /** Makes this replica begin periodic snapshots at full speed. */
+  public void disablePacing() {
+    pacesPeriodicSnapshots = false;
   }
 
   /** Returns whether a paced snapshot waits before its next chunk. */
@@ -408,7 +417,8 @@ public final class SnapshotCoordinator implements AutoCloseable {
         }
         nextMarker =
             isDue || mayBegin(state)
-                ? SnapshotMarker.first(shift, chunkBytes(state, isDue), keysDigest)
+                ? SnapshotMarker.first(
+                    shift, chunkBytes(state, isDue && pacesPeriodicSnapshots), keysDigest)
                 : null;
         if (state.markerRevision() == 0) {
           expectedMarkerRevision = 0; // The marker key was deleted, or never written.
@@ -426,8 +436,8 @@ public final class SnapshotCoordinator implements AutoCloseable {
     }
   }
 
-  private static int chunkBytes(SnapshotMarkerStore.State state, boolean isPeriodic) {
-    if (isPeriodic || state.markerValue().equals(SnapshotMarker.BEGIN_PACED)) {
+  private static int chunkBytes(SnapshotMarkerStore.State state, boolean isPaced) {
+    if (isPaced || state.markerValue().equals(SnapshotMarker.BEGIN_PACED)) {
       return SnapshotMarker.PACED_CHUNK_BYTES;
     }
     return Math.max(CHUNK_BYTES, SnapshotMarker.requestedChunkBytes(state.markerValue()));

@@ -3,6 +3,7 @@ package io.picsou.rsm.etcd.internal.timeline;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.etcd.EtcdCaller;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import java.util.function.IntSupplier;
 
 /**
@@ -96,7 +97,10 @@ public final class AnchorWriter {
     KeyValue stored = store.readAnchor(0);
     Anchor old = Anchor.of(stored);
     if (old == null) {
-      return TxnRequest.getDefaultInstance();
+      // A first anchor of the old numbering would leave this snapshot without any proof.
+      return TxnRequest.newBuilder()
+          .addCompare(Requests.writtenAt(store.keys().timeline(), stored.getModRevision()))
+          .build();
     }
     if (afterRestore) {
       return store.write(stored, shift, first(old.timeline().number() + SKIPPED_TIMELINES)).build();

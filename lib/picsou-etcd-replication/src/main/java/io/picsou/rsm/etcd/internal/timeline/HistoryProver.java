@@ -66,7 +66,7 @@ public final class HistoryProver implements AutoCloseable {
    * Creates a prover without contacting etcd.
    *
    * @param enabled if false, it sends no request until it reads another replica's first anchor.
-   *     That keeps the entries equal while the replicas get the setting one after the other
+   *     That keeps the later entries equal while the replicas get the setting one after the other
    * @param hasSnapshots whether a snapshot can follow if the digest cannot be computed
    * @param connection returns a number that changes whenever the reader's watch has failed
    * @param watches opens another watch of all keys
