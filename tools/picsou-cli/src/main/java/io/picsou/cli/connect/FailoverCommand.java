@@ -13,6 +13,7 @@ import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.failover.Liveness;
 import io.picsou.rsm.etcd.internal.failover.Promotions;
 import io.picsou.rsm.etcd.internal.failover.RefusedException;
+import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.planner.Refusal;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Request.Consent;
@@ -85,6 +86,11 @@ final class FailoverCommand implements Callable<Integer> {
       ConnectMirror link = session.logNames().current(forward, lost);
       if (lost && !rescue.dryRun()) {
         session.drainRequests().sendEarly(link);
+        // This uses the seconds in which the command waits for the lost side.
+        Site standby = session.site(link, primary);
+        session
+            .promotion()
+            .prefetch(standby.config(), standby.checkpointKey(), standby.replicatedKeys());
       }
       SplitCheck.require(pair, lost ? old : null);
       Executor executor = session.executor(link, rescue.directory(), allowIncomplete);

@@ -109,7 +109,7 @@ public record Site(
   }
 
   /** Returns the keys of the scope, without those that Picsou keeps its state in. */
-  KeyIntervals replicatedKeys() {
+  public KeyIntervals replicatedKeys() {
     return scope.keys().without(reserved().prefixes());
   }
 

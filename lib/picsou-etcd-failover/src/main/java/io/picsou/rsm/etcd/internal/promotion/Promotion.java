@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.records.Fence;
@@ -12,6 +13,7 @@ import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.scan.ProgressListener;
 import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
 import io.picsou.rsm.etcd.keys.KeyInterval;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.lang.ref.SoftReference;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,11 +63,14 @@ public final class Promotion {
   /** The index that was used last, which the garbage collector must not take. */
   private LeaseIndex index;
 
+  /** The thread of {@link #prefetch}, or null. Nothing else uses an index until it has ended. */
+  private Thread prefetcher;
+
   /** What {@link #readAhead} has found in those ranges. */
   private final Map<ByteString, PlainKeys> plainKeys = new HashMap<>();
 
   private final long heapBytes;
-  private ProgressListener progress = ProgressListener.NONE;
+  private volatile ProgressListener progress = ProgressListener.NONE;
   private boolean hasCompacted;
 
   /** Creates a promotion that leaves out the given parts. */
@@ -115,15 +120,46 @@ public final class Promotion {
     }
   }
 
+  /**
+   * Begins to read the leased keys of a range in the background. Call it at most once, and first.
+   */
+  public void prefetch(EtcdConfig config, ByteString checkpointKey, KeyIntervals scope) {
+    Standby standby = new Standby(config, checkpointKey, scope, 0, 0);
+    LeaseIndex keys = index(standby);
+    Runnable read =
+        () -> {
+          try (KvClient etcd = new KvClient(config, TIMEOUT)) {
+            keys.update(
+                etcd,
+                standby,
+                RequestLimits.probe(etcd, standby),
+                revision -> false,
+                (activity, done, total) -> progress.onProgress(activity, done, total));
+          } catch (RsmException | InterruptedException e) {
+            // The index stays incomplete, so the check reads the keys and reports the cause.
+          }
+        };
+    prefetcher = new Thread(read, "picsou-leased-keys");
+    prefetcher.setDaemon(true);
+    prefetcher.start();
+  }
+
   private PromotionPlan plan(KvClient etcd, Standby standby, LongPredicate isKnown)
       throws InterruptedException {
+    if (prefetcher != null) {
+      prefetcher.join();
+    }
+    return new PromotionPlan(etcd, standby, skipped, index(standby), isKnown, progress);
+  }
+
+  private LeaseIndex index(Standby standby) {
     SoftReference<LeaseIndex> kept = indexes.get(standby.checkpointKey());
     index = kept == null ? null : kept.get();
     if (index == null) {
       index = new LeaseIndex(heapBytes);
       indexes.put(standby.checkpointKey(), new SoftReference<>(index));
     }
-    return new PromotionPlan(etcd, standby, skipped, index, isKnown, progress);
+    return index;
   }
 
   private void check(Standby standby, PromotionPlan plan) throws InterruptedException {

@@ -79,6 +79,8 @@ class LargePromotionIT {
     range.addPlain(plainKeys, 100);
     Cost before = served();
     Promotion promotion = new Promotion(Set.of());
+    promotion.prefetch(
+        range.standby().config(), range.standby().checkpointKey(), range.standby().scope());
     promotion.check(range.standby());
     range.addLeased(LEASED, LEASED + 1, 2_000);
     range.fence();
