@@ -4,20 +4,27 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.List;
-import net.jqwik.api.ForAll;
-import net.jqwik.api.Property;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 class PlanTest {
-  @Property(seed = "1", tries = 50)
-  void aPrintedPlanCanBeReplayed(@ForAll long seed) {
+  static LongStream seeds() {
+    return LongStream.range(0, 100);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aPrintedPlanCanBeReplayed(long seed) {
     Plan plan = PlanGenerator.generate(seed, 50);
 
     assertThat(Plan.parse(plan.toString())).isEqualTo(plan);
   }
 
-  @Property(seed = "1", tries = 50)
-  void aLongerPlanContinuesAShorterOne(@ForAll long seed) {
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aLongerPlanContinuesAShorterOne(long seed) {
     assertThat(PlanGenerator.generate(seed, 60).toString())
         .startsWith(PlanGenerator.generate(seed, 20).toString())
         .endsWith(",heal");

@@ -127,7 +127,7 @@ final class LeaseIndex {
             count,
             ttls.size(),
             PromotionPlan.mebibytes(heapBytes),
-            (2 * needed >> 30) + 1));
+            ((2 * needed) >> 30) + 1));
   }
 
   int size() {
