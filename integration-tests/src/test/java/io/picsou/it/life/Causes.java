@@ -1,5 +1,7 @@
 package io.picsou.it.life;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
 
@@ -9,6 +11,9 @@ import java.util.Set;
  * faults.
  */
 final class Causes {
+  /** docs/restores.md requires this much history, from which a restarted source task resumes. */
+  private static final Duration REQUIRED_HISTORY = Duration.ofMinutes(1);
+
   /** The sites whose Kafka has lost data since the last successful {@code start}. */
   final Set<Site> damaged = new HashSet<>();
 
@@ -20,6 +25,13 @@ final class Causes {
 
   /** Whether a new copy, a compaction or a large backlog may need a snapshot after a gap. */
   volatile boolean gap = true;
+
+  private Instant lastCompaction = Instant.EPOCH;
+
+  void primaryCompacted() {
+    gap = true;
+    lastCompaction = Instant.now();
+  }
 
   boolean needStart() {
     return stopped || !damaged.isEmpty();
@@ -33,6 +45,6 @@ final class Causes {
 
   void healed() {
     brokerFailed = false;
-    gap = false;
+    gap = Instant.now().isBefore(lastCompaction.plus(REQUIRED_HISTORY));
   }
 }

@@ -23,13 +23,13 @@ import java.util.function.Consumer;
  * killed.
  */
 final class Commands {
-  /** The default, for a command that must succeed. */
-  static final String PATIENT = "--give-up=120";
+  /** For a command that must succeed. Workers that have just started need minutes under load. */
+  static final String PATIENT = "--give-up=240";
 
   /** For a command that a fault may block. It is long enough for {@code start} to try a repair. */
   static final String IMPATIENT = "--give-up=12";
 
-  private static final Duration TIMEOUT = Duration.ofMinutes(6);
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
   private static final int KILLED = 137;
 

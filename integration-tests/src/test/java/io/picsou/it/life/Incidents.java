@@ -82,7 +82,7 @@ final class Incidents {
 
   void compact(Site site) {
     if (site.equals(pair.primary())) {
-      causes.gap = true;
+      causes.primaryCompacted();
     }
     site.etcd().compact(site.etcd().read().revision());
   }

@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.picsou.rsm.etcd.EtcdClient;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /**
@@ -52,7 +53,8 @@ record Keyspace(long revision, Map<String, KeyValue> keys) {
   }
 
   /** Returns the leases that a standby has recorded for its keys. */
-  Map<String, Long> recordedLeases(String log) {
+  Map<String, Long> recordedLeases(String side) {
+    String log = logOf(side).orElseThrow();
     Map<String, Long> leases = new TreeMap<>();
     for (String key : clientValues().keySet()) {
       KeyValue record = keys.get(APPLIED + "!leases/" + log + "/key/" + key);
@@ -64,16 +66,26 @@ record Keyspace(long revision, Map<String, KeyValue> keys) {
     return leases;
   }
 
-  /** Returns whether the cluster has a checkpoint of a log, and no fence. */
-  boolean follows(String log) {
-    return value(APPLIED + log).matches("[0-9]+");
+  /** Returns whether the cluster has a checkpoint of a side's log, and no fence. */
+  boolean follows(String side) {
+    return logOf(side).isPresent();
   }
 
-  boolean isCompleteCopyOf(String log) {
-    return follows(log) && value(APPLIED + "state/" + log).equals("v1 complete");
+  /** A log has the name of its side, or a longer one if an earlier log has taken that. */
+  private Optional<String> logOf(String side) {
+    return keys.keySet().stream()
+        .filter(key -> key.startsWith(APPLIED + side) && value(key).matches("[0-9]+"))
+        .map(key -> key.substring(APPLIED.length()))
+        .findAny();
   }
 
-  String roleRecord(String otherLog) {
-    return value(APPLIED + "role/" + otherLog);
+  boolean isCompleteCopyOf(String side) {
+    return logOf(side)
+        .filter(log -> value(APPLIED + "state/" + log).equals("v1 complete"))
+        .isPresent();
+  }
+
+  String roleRecord(String otherSide) {
+    return String.join("\n", values(APPLIED + "role/" + otherSide).values());
   }
 }

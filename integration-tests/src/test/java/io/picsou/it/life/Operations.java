@@ -170,15 +170,15 @@ final class Operations {
   }
 
   private void assertSitesAreEqual() {
-    String log = pair.primary().name();
+    String source = pair.primary().name();
     Keyspace original = pair.primary().etcd().read();
     Keyspace copy = pair.standby().etcd().read();
     assertThat(State.read(pair.primary().etcd()))
         .as("the primary")
         .isIn(history.acknowledged(), history.proposed());
-    assertThat(copy.isCompleteCopyOf(log)).as("the copy is complete").isTrue();
+    assertThat(copy.isCompleteCopyOf(source)).as("the copy is complete").isTrue();
     assertThat(copy.clientValues()).isEqualTo(original.clientValues());
-    assertThat(copy.recordedLeases(log)).isEqualTo(original.leases());
+    assertThat(copy.recordedLeases(source)).isEqualTo(original.leases());
     assertThat(copy.leases()).as("leases that run on the standby").isEmpty();
     assertThat(ballast(pair.standby())).as("the ballast").isEqualTo(ballast(pair.primary()));
   }

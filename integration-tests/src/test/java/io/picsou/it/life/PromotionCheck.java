@@ -23,9 +23,9 @@ final class PromotionCheck {
     this.history = history;
     this.replicatedPosition = replicatedPosition;
     Keyspace before = etcd.read();
-    String log = pair.otherThan(site).name();
-    wasComplete = before.isCompleteCopyOf(log);
-    wasDemoted = before.roleRecord(log).contains("role=demoted");
+    String source = pair.otherThan(site).name();
+    wasComplete = before.isCompleteCopyOf(source);
+    wasDemoted = before.roleRecord(source).contains("role=demoted");
   }
 
   void afterSwitch(String output) {

@@ -42,11 +42,11 @@ final class StandbyMonitor implements AutoCloseable {
         .ifPresent(copy -> inspect(copy, primary.name(), began, hadGap));
   }
 
-  private synchronized void inspect(Keyspace copy, String log, long began, boolean hadGap) {
-    if (rewinding || began != generation.get() || !copy.follows(log)) {
+  private synchronized void inspect(Keyspace copy, String source, long began, boolean hadGap) {
+    if (rewinding || began != generation.get() || !copy.follows(source)) {
       return;
     }
-    if (copy.isCompleteCopyOf(log)) {
+    if (copy.isCompleteCopyOf(source)) {
       assertThat(State.positionOf(copy))
           .as("the position of the standby, which must not lose writes")
           .isGreaterThanOrEqualTo(position);
