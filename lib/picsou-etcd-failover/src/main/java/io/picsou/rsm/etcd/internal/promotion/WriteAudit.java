@@ -57,7 +57,7 @@ final class WriteAudit {
         .anyMatch(each -> each.hasResponsePut() || hasPut(each.getResponseTxn()));
   }
 
-  /** Returns whether all writes of others up to a revision are known to be harmless. */
+  /** Returns whether all foreign writes up to a revision are known to be harmless. */
   boolean holdsUpTo(long revision) throws InterruptedException {
     if (holds
         && !history.read(
