@@ -35,6 +35,7 @@
     <module>picsou-connect-source</module>
     <module>picsou-connect-sink</module>
     <module>lib/picsou-runner</module>
+    <module>lib/picsou-pair</module>
     <module>tools/picsou-cli</module>
     <module>tools/picsou-testcontainers</module>
     <module>kafka-baseline-shim</module>
@@ -253,6 +254,11 @@
       <dependency>
         <groupId>io.picsou</groupId>
         <artifactId>picsou-connect-sink</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.picsou</groupId>
+        <artifactId>picsou-pair</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -16,8 +16,8 @@ property() {
 version=$(property revision)
 modules=()
 for pom in {lib/*,picsou-connect-*,tools/picsou-testcontainers}/pom.xml; do
-  # The test kit is not a public API, and no published artifact needs it.
-  [ "$pom" = lib/picsou-testkit/pom.xml ] || modules+=("${pom%/pom.xml}")
+  # The test kit and the controller of a pair are no public API, and no published artifact needs them.
+  [[ "$pom" =~ /picsou-(testkit|pair)/ ]] || modules+=("${pom%/pom.xml}")
 done
 
 # publish ARTIFACT SUFFIX stores standard input with its checksum.

@@ -52,6 +52,10 @@
     </dependency>
     <dependency>
       <groupId>io.picsou</groupId>
+      <artifactId>picsou-pair</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.picsou</groupId>
       <artifactId>picsou-log</artifactId>
     </dependency>
     <dependency>

@@ -14,7 +14,7 @@ class ArchitectureTest {
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .withImportOption(location -> !location.contains("-tests.jar"))
-          .importPackages("io.picsou.cli");
+          .importPackages("io.picsou.cli", "io.picsou.pair");
 
   @Test
   void theCommandBuildsNoStoredKeyOrEtcdRequest() {
@@ -32,7 +32,7 @@ class ArchitectureTest {
   void theConnectorPlannerIsPure() {
     noClasses()
         .that()
-        .resideInAPackage("..cli.connect.planner")
+        .resideInAPackage("..pair.internal.planner")
         .should()
         .dependOnClassesThat()
         .haveNameMatching(
@@ -45,7 +45,9 @@ class ArchitectureTest {
   void onlyTheRestClientReadsJsonTrees() {
     noClasses()
         .that()
-        .resideInAnyPackage("..cli.connect..", "..cli.status..")
+        .resideInAnyPackage("..cli.connect..", "..cli.status..", "io.picsou.pair..")
+        .and()
+        .resideOutsideOfPackage("..pair.internal.rest")
         .and()
         .doNotHaveSimpleName("ConnectCluster")
         .should()

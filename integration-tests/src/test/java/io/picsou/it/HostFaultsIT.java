@@ -5,10 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.picsou.cli.Picsou;
-import io.picsou.cli.rest.RegisteredConnector;
 import io.picsou.it.ThreeHosts.Fault;
 import io.picsou.it.ThreeHosts.Server;
 import io.picsou.local.LocalPorts;
+import io.picsou.pair.internal.rest.RegisteredConnector;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import java.io.PrintWriter;

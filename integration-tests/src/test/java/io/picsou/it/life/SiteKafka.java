@@ -1,15 +1,15 @@
 package io.picsou.it.life;
 
 import com.google.common.collect.Sets;
-import io.picsou.cli.rest.ConnectClient;
-import io.picsou.cli.rest.ConnectClient.Request;
-import io.picsou.cli.rest.RegisteredConnector;
-import io.picsou.cli.rest.RestResponse;
-import io.picsou.cli.rest.RestSecurity;
-import io.picsou.cli.rest.WorkerAddress;
 import io.picsou.it.KafkaJvm;
 import io.picsou.it.KafkaProcess;
 import io.picsou.it.TestFiles;
+import io.picsou.pair.internal.rest.ConnectClient;
+import io.picsou.pair.internal.rest.ConnectClient.Request;
+import io.picsou.pair.internal.rest.RegisteredConnector;
+import io.picsou.pair.internal.rest.RestResponse;
+import io.picsou.pair.internal.rest.RestSecurity;
+import io.picsou.pair.internal.rest.WorkerAddress;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.testcontainers.ConnectRest;
 import io.picsou.testkit.ConnectWorkers;

@@ -69,7 +69,7 @@ public final class ConnectBench implements AutoCloseable {
           "1");
 
   /** One side's Kafka cluster and workers. */
-  private record Side(String bootstrap, Admin admin, ConnectCluster connect) {}
+  private record Side(String bootstrap, Admin admin, WorkerGroup connect) {}
 
   private final Topology topology;
   private final Network network;
@@ -167,7 +167,7 @@ public final class ConnectBench implements AutoCloseable {
   private Side startWorkers(String side, String bootstrap, Path plugins) throws IOException {
     List<Host> hosts = topology.workerHosts(side).stream().map(network::host).toList();
     List<String> jvm = jvm();
-    jvm.addAll(ConnectCluster.LOG_LEVELS);
+    jvm.addAll(WorkerGroup.LOG_LEVELS);
     if (topology.isShaped()) {
       // The profiler reaches the first worker from another host of this isolated network.
       jvm.add("-Djava.rmi.server.hostname=" + hosts.get(0).address());
@@ -175,8 +175,8 @@ public final class ConnectBench implements AutoCloseable {
       jvm.add("-Dcom.sun.management.jmxremote.local.only=false");
     }
     Jvm kafka = Jvm.withJars(LocalKafkaOptions.in(directory).libs(), jvm);
-    ConnectCluster connect =
-        new ConnectCluster(side, hosts, bootstrap, kafka, plugins, directory, options);
+    WorkerGroup connect =
+        new WorkerGroup(side, hosts, bootstrap, kafka, plugins, directory, options);
     cleanups.push(connect.workers()::close);
     connect.workers().start();
     Admin admin = Admin.create(Map.of("bootstrap.servers", bootstrap));
@@ -201,15 +201,15 @@ public final class ConnectBench implements AutoCloseable {
     return pids;
   }
 
-  ConnectCluster sendingCluster() {
+  WorkerGroup sendingCluster() {
     return sending.connect();
   }
 
-  ConnectCluster receivingCluster() {
+  WorkerGroup receivingCluster() {
     return receiving.connect();
   }
 
-  ConnectCluster clusterOf(Connector connector) {
+  WorkerGroup clusterOf(Connector connector) {
     return connector.sending() ? sendingCluster() : receivingCluster();
   }
 

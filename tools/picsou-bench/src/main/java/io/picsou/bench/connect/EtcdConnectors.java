@@ -6,11 +6,11 @@ import io.picsou.bench.connect.Replicator.Connector;
 import io.picsou.bench.connect.Replicator.Endpoints;
 import io.picsou.bench.net.Network;
 import io.picsou.bench.net.TcpConditions;
-import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.ConnectorRole;
-import io.picsou.cli.connect.pair.Pair;
-import io.picsou.cli.connect.pair.Side;
-import io.picsou.cli.rest.RegisteredConnector.Task;
+import io.picsou.pair.internal.model.ConnectorRole;
+import io.picsou.pair.internal.model.Pair;
+import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.model.Side;
+import io.picsou.pair.internal.rest.RegisteredConnector.Task;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -28,7 +28,7 @@ import java.util.Map;
 final class EtcdConnectors implements EtcdReplication {
   /** Provides the settings of one of a pair's connectors. */
   interface Settings {
-    Map<String, String> of(ConnectMirror mirror, ConnectorRole role) throws InterruptedException;
+    Map<String, String> of(PairLink mirror, ConnectorRole role) throws InterruptedException;
   }
 
   private final Replicator system;
@@ -60,7 +60,7 @@ final class EtcdConnectors implements EtcdReplication {
     }
   }
 
-  private Map<String, String> negotiate(ConnectMirror mirror, ConnectorRole role)
+  private Map<String, String> negotiate(PairLink mirror, ConnectorRole role)
       throws InterruptedException {
     boolean sending = mirror.sideOf(role).equals(mirror.from());
     return (sending ? bench.sendingCluster() : bench.receivingCluster()).negotiate(mirror, role);
@@ -75,7 +75,7 @@ final class EtcdConnectors implements EtcdReplication {
       Settings accepted)
       throws InterruptedException {
     // MirrorMaker 2 needs only one copy of the log, so only one member is read.
-    ConnectMirror mirror =
+    PairLink mirror =
         mirror(system.isMirrorMaker() ? source.subList(0, 1) : source, target, endpoints);
     Connector reader = connector(mirror, ConnectorRole.ETCD_SOURCE, accepted);
     Connector sender = connector(mirror, ConnectorRole.PICSOU_SINK, accepted);
@@ -110,8 +110,7 @@ final class EtcdConnectors implements EtcdReplication {
     return renamed;
   }
 
-  private static ConnectMirror mirror(
-      List<String> source, List<String> target, Endpoints endpoints) {
+  private static PairLink mirror(List<String> source, List<String> target, Endpoints endpoints) {
     Side from = new Side("a", Map.of(EtcdConfig.ENDPOINTS, String.join(",", source)));
     Side to =
         new Side(
@@ -119,12 +118,12 @@ final class EtcdConnectors implements EtcdReplication {
             Map.of(
                 EtcdConfig.ENDPOINTS, String.join(",", target),
                 Side.RECEIVER_ADDRESSES, endpoints.places(),
-                ConnectMirror.LISTEN, endpoints.listen()));
+                PairLink.LISTEN, endpoints.listen()));
     Pair pair = new Pair("the benchmark", List.of(from, to), Map.of());
-    return ConnectMirror.withNewId(pair, from, to, /* replace= */ false);
+    return PairLink.withNewId(pair, from, to, /* replace= */ false);
   }
 
-  private static Connector connector(ConnectMirror mirror, ConnectorRole role, Settings accepted)
+  private static Connector connector(PairLink mirror, ConnectorRole role, Settings accepted)
       throws InterruptedException {
     Map<String, String> settings = new HashMap<>(accepted.of(mirror, role));
     return new Connector(mirror.sideOf(role).equals(mirror.from()), mirror.name(role), settings);
@@ -141,7 +140,7 @@ final class EtcdConnectors implements EtcdReplication {
 
   @Override
   public String crash() throws IOException, InterruptedException {
-    ConnectCluster standby = bench.receivingCluster();
+    WorkerGroup standby = bench.receivingCluster();
     if (standby.workers().size() == 1) {
       standby.kill(0);
       return null;

@@ -2,7 +2,7 @@
  * Compares Picsou's connectors with MirrorMaker 2 on real Kafka Connect workers.
  *
  * <p>{@link io.picsou.bench.connect.ConnectBench} starts the brokers and the two {@code
- * ConnectCluster}s that a {@link io.picsou.bench.connect.Topology} describes. In each round, {@code
+ * WorkerGroup}s that a {@link io.picsou.bench.connect.Topology} describes. In each round, {@code
  * TopicFeed} writes a log to a new topic, and the connectors of one {@link
  * io.picsou.bench.connect.Replicator} copy it to another. {@code TopicTimestamps} then reads the
  * brokers' append times from both topics, from which {@link io.picsou.bench.connect.ConnectRound}

@@ -1,14 +1,18 @@
 package io.picsou.cli.connect;
 
-import io.picsou.cli.connect.check.Finding;
-import io.picsou.cli.connect.check.Preflight;
-import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.ConnectorRole;
-import io.picsou.cli.connect.pair.Pair;
-import io.picsou.cli.connect.pair.Side;
-import io.picsou.cli.process.ProgressOutput;
-import io.picsou.cli.rest.RegisteredConnector;
-import io.picsou.cli.rest.RestLogin;
+import io.picsou.cli.process.RestLogin;
+import io.picsou.pair.internal.check.Finding;
+import io.picsou.pair.internal.check.Preflight;
+import io.picsou.pair.internal.control.LinkPaths;
+import io.picsou.pair.internal.control.PairSession;
+import io.picsou.pair.internal.control.PairWorkers;
+import io.picsou.pair.internal.control.Placement;
+import io.picsou.pair.internal.model.ConnectorRole;
+import io.picsou.pair.internal.model.Pair;
+import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.model.Side;
+import io.picsou.pair.internal.progress.ProgressOutput;
+import io.picsou.pair.internal.rest.RegisteredConnector;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,7 +66,7 @@ final class CheckCommand implements Callable<Integer> {
     Preflight preflight = workers.preflight();
     List<Placement.Risk> risks = new ArrayList<>();
     for (Side source : from == null ? pair.sides() : List.of(pair.side(from))) {
-      ConnectMirror link = ConnectMirror.withNewId(pair, source, pair.other(source), false);
+      PairLink link = PairLink.withNewId(pair, source, pair.other(source), false);
       preflight.check(link);
       Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);
       for (Side side : preflight.sidesWithWorkers()) {

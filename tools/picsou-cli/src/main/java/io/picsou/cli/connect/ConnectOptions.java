@@ -1,9 +1,11 @@
 package io.picsou.cli.connect;
 
-import io.picsou.cli.connect.pair.Pair;
-import io.picsou.cli.connect.pair.Side;
-import io.picsou.cli.process.ProgressOutput;
-import io.picsou.cli.rest.RestLogin;
+import io.picsou.cli.failover.Confirmation;
+import io.picsou.cli.process.RestLogin;
+import io.picsou.pair.internal.control.PairSession;
+import io.picsou.pair.internal.model.Pair;
+import io.picsou.pair.internal.model.Side;
+import io.picsou.pair.internal.progress.ProgressOutput;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -40,6 +42,7 @@ final class ConnectOptions {
     PairSession session =
         new PairSession(pair, login.security(), out, Duration.ofSeconds(timeoutSeconds), lost);
     session.allowChanges(!dryRun);
+    session.confirmWith(Confirmation::ask);
     session.contactAll();
     return session;
   }

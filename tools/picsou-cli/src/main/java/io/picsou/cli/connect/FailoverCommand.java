@@ -1,13 +1,14 @@
 package io.picsou.cli.connect;
 
-import io.picsou.cli.connect.check.SplitCheck;
-import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.Pair;
-import io.picsou.cli.connect.pair.Side;
 import io.picsou.cli.failover.RescueOptions;
 import io.picsou.cli.failover.SkipOption;
-import io.picsou.cli.process.ProgressOutput;
-import io.picsou.cli.process.Time;
+import io.picsou.pair.internal.check.SplitCheck;
+import io.picsou.pair.internal.control.PairSession;
+import io.picsou.pair.internal.model.Pair;
+import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.model.Side;
+import io.picsou.pair.internal.progress.ProgressOutput;
+import io.picsou.pair.internal.progress.Time;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.failover.Liveness;
@@ -76,14 +77,14 @@ final class FailoverCommand implements Callable<Integer> {
     Pair pair = file.read();
     Side primary = pair.side(to);
     Side old = pair.other(primary);
-    ConnectMirror forward = ConnectMirror.withNewId(pair, old, primary, false);
-    ConnectMirror reverse = ConnectMirror.withNewId(pair, primary, old, false);
+    PairLink forward = PairLink.withNewId(pair, old, primary, false);
+    PairLink reverse = PairLink.withNewId(pair, primary, old, false);
     checkUsage(forward, reverse);
     try (PairSession session = options.open(pair, out, lost ? old : null, rescue.dryRun())) {
       session.use(skip.promotion());
       session.keepTuningFrom(old);
       Request promotion = lost ? new Request.PromoteLost(allowIncomplete) : new Request.Switch();
-      ConnectMirror link = session.logNames().current(forward, lost);
+      PairLink link = session.logNames().current(forward, lost);
       if (lost && !rescue.dryRun()) {
         session.drainRequests().sendEarly(link);
         // This uses the seconds in which the command waits for the lost side.
@@ -112,7 +113,7 @@ final class FailoverCommand implements Callable<Integer> {
     }
   }
 
-  private void checkUsage(ConnectMirror forward, ConnectMirror reverse) {
+  private void checkUsage(PairLink forward, PairLink reverse) {
     if (allowIncomplete && !lost) {
       throw new InvalidConfigurationException(List.of("--allow-incomplete needs --lost"));
     }
@@ -126,7 +127,7 @@ final class FailoverCommand implements Callable<Integer> {
     }
   }
 
-  private void reverse(PairSession session, ConnectMirror reverse) throws InterruptedException {
+  private void reverse(PairSession session, PairLink reverse) throws InterruptedException {
     Request.Replicate request =
         new Request.Replicate(lost ? Consent.LOST : Consent.NONE, Trigger.START, 0);
     Executor executor =
@@ -139,7 +140,7 @@ final class FailoverCommand implements Callable<Integer> {
   }
 
   /** The lost side is coming back, so the only goal that is left is to make it the standby. */
-  private void reverseWhenReady(ConnectMirror reverse, ProgressOutput out, Duration timeout)
+  private void reverseWhenReady(PairLink reverse, ProgressOutput out, Duration timeout)
       throws InterruptedException {
     Duration deadline = Time.SYSTEM.now().plus(timeout);
     while (true) {
@@ -159,7 +160,7 @@ final class FailoverCommand implements Callable<Integer> {
     }
   }
 
-  private void reverseUnlessLost(PairSession session, ConnectMirror reverse)
+  private void reverseUnlessLost(PairSession session, PairLink reverse)
       throws InterruptedException {
     try {
       reverse(session, reverse);
@@ -177,7 +178,7 @@ final class FailoverCommand implements Callable<Integer> {
             || refused.refusal() == Refusal.WORKERS_UNREACHABLE);
   }
 
-  private String noCopyYet(ConnectMirror reverse, RsmException cause) {
+  private String noCopyYet(PairLink reverse, RsmException cause) {
     return "%s has no copy yet: %s%nRepeat this command when %s is back."
         .formatted(to, cause.getMessage(), reverse.to().name());
   }

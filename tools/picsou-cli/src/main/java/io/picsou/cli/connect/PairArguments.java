@@ -1,8 +1,8 @@
 package io.picsou.cli.connect;
 
-import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.Pair;
-import io.picsou.cli.connect.pair.Side;
+import io.picsou.pair.internal.model.Pair;
+import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.model.Side;
 import io.picsou.runner.InvalidConfigurationException;
 import java.util.List;
 import picocli.CommandLine.Mixin;
@@ -18,14 +18,14 @@ final class PairArguments {
   @Parameters(index = "2", paramLabel = "TO", description = "The side that becomes its copy.")
   private String to;
 
-  /** Returns a mirror with a new ID, in the selected direction. */
-  ConnectMirror mirror(boolean replace) {
+  /** Returns a link with a new ID, in the selected direction. */
+  PairLink link(boolean replace) {
     Pair pair = file.read();
     Side source = pair.side(from);
     Side target = pair.side(to);
     if (source.equals(target)) {
       throw new InvalidConfigurationException(List.of("FROM and TO are both " + from));
     }
-    return ConnectMirror.withNewId(pair, source, target, replace);
+    return PairLink.withNewId(pair, source, target, replace);
   }
 }

@@ -1,6 +1,6 @@
 package io.picsou.cli.connect;
 
-import io.picsou.cli.connect.pair.Pair;
+import io.picsou.pair.internal.model.Pair;
 import java.nio.file.Path;
 import picocli.CommandLine.Parameters;
 

@@ -1,18 +1,21 @@
 package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.picsou.cli.connect.check.SplitCheck;
-import io.picsou.cli.connect.pair.ConnectCluster;
-import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.ConnectorRole;
-import io.picsou.cli.connect.pair.Pair;
-import io.picsou.cli.connect.pair.Side;
-import io.picsou.cli.process.ProgressOutput;
-import io.picsou.cli.rest.RegisteredConnector;
-import io.picsou.cli.rest.RestLogin;
-import io.picsou.cli.rest.RestSecurity;
+import io.picsou.cli.process.RestLogin;
 import io.picsou.cli.status.PairReport;
 import io.picsou.cli.status.ParallelQuery;
+import io.picsou.pair.internal.check.SplitCheck;
+import io.picsou.pair.internal.control.LinkPaths;
+import io.picsou.pair.internal.control.PairSession;
+import io.picsou.pair.internal.control.Placement;
+import io.picsou.pair.internal.model.ConnectCluster;
+import io.picsou.pair.internal.model.ConnectorRole;
+import io.picsou.pair.internal.model.Pair;
+import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.model.Side;
+import io.picsou.pair.internal.progress.ProgressOutput;
+import io.picsou.pair.internal.rest.RegisteredConnector;
+import io.picsou.pair.internal.rest.RestSecurity;
 import io.picsou.rsm.etcd.internal.failover.CopyProgress;
 import io.picsou.rsm.etcd.internal.failover.SiteStatus;
 import io.picsou.rsm.etcd.internal.failover.StandbyHistory;
@@ -110,14 +113,14 @@ final class PairStatusCommand implements Callable<Integer> {
     return new PairSession(pair, security, ProgressOutput.silent(), Duration.ZERO, null);
   }
 
-  private static ConnectMirror linkFrom(Pair pair, Side source) {
-    return ConnectMirror.withNewId(pair, source, pair.other(source), false);
+  private static PairLink linkFrom(Pair pair, Side source) {
+    return PairLink.withNewId(pair, source, pair.other(source), false);
   }
 
   private static List<Response> askEtcd(Pair pair, RestSecurity security, Side side)
       throws InterruptedException {
     try (PairSession session = open(pair, security)) {
-      ConnectMirror link =
+      PairLink link =
           session.logNames().current(linkFrom(pair, pair.other(side)), /* sourceIsLost= */ true);
       return List.of(new OfEtcd(side, SiteStatus.read(session.site(link, side))));
     }
@@ -130,13 +133,13 @@ final class PairStatusCommand implements Callable<Integer> {
   /**
    * An idle primary that has gone back in time sends no entry at which the sink could notice that.
    */
-  private List<String> historyProblems(ConnectMirror given) throws InterruptedException {
+  private List<String> historyProblems(PairLink given) throws InterruptedException {
     Pair pair = given.pair();
     Callable<List<String>> check =
         () -> {
           try (PairSession session = open(pair, login.security())) {
             session.contactEtcd();
-            ConnectMirror link = session.logNames().current(given, /* sourceIsLost= */ true);
+            PairLink link = session.logNames().current(given, /* sourceIsLost= */ true);
             return new StandbyHistory(
                     session.site(link, link.from()), session.site(link, link.to()), session)
                 .findDivergence(/* comparesKeys= */ false).stream().flatMap(String::lines).toList();
@@ -150,12 +153,12 @@ final class PairStatusCommand implements Callable<Integer> {
   }
 
   /** Returns how much of the copy is done, or null if that is unknown. */
-  private Integer askPercent(ConnectMirror given) throws InterruptedException {
+  private Integer askPercent(PairLink given) throws InterruptedException {
     Callable<List<Integer>> query =
         () -> {
           try (PairSession session = open(given.pair(), login.security())) {
             session.contactEtcd();
-            ConnectMirror link = session.logNames().current(given, /* sourceIsLost= */ true);
+            PairLink link = session.logNames().current(given, /* sourceIsLost= */ true);
             return CopyProgress.read(session.site(link, link.from()), session.site(link, link.to()))
                 .map(CopyProgress::percent)
                 .stream()
@@ -203,7 +206,7 @@ final class PairStatusCommand implements Callable<Integer> {
               : "Both sides claim to be the primary, which is a split brain.");
       return new PairReport(null, null, null, null, null, problems, List.of());
     }
-    ConnectMirror link = linkFrom(pair, primaries.get(0));
+    PairLink link = linkFrom(pair, primaries.get(0));
     SiteStatus copy = sites.get(link.to());
     if (copy != null) {
       if (copy.isStandby() && sites.containsKey(link.from())) {
@@ -260,7 +263,7 @@ final class PairStatusCommand implements Callable<Integer> {
         && (other == null || other.record() == null || !other.record().supersedes(own.record()));
   }
 
-  private void checkCopy(ConnectMirror link, SiteStatus copy, List<String> problems) {
+  private void checkCopy(PairLink link, SiteStatus copy, List<String> problems) {
     if (!copy.isStandby()) {
       problems.add("%s is not a standby of %s.".formatted(link.to(), link.from()));
     } else if (copy.isIncomplete()) {

@@ -1,12 +1,13 @@
 package io.picsou.cli.connect;
 
-import io.picsou.cli.connect.check.SplitCheck;
-import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.Pair;
-import io.picsou.cli.connect.pair.Side;
-import io.picsou.cli.process.ProgressOutput;
-import io.picsou.cli.process.Time;
-import io.picsou.cli.rest.RestLogin;
+import io.picsou.cli.process.RestLogin;
+import io.picsou.pair.internal.check.SplitCheck;
+import io.picsou.pair.internal.control.PairSession;
+import io.picsou.pair.internal.model.Pair;
+import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.model.Side;
+import io.picsou.pair.internal.progress.ProgressOutput;
+import io.picsou.pair.internal.progress.Time;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.ScopeCheck;
 import io.picsou.rsm.etcd.internal.failover.Site;
@@ -66,7 +67,7 @@ final class PairVerifyCommand implements Callable<Integer> {
       progress = err;
       session.contactEtcd();
       SplitCheck.require(pair, null);
-      ConnectMirror link = direction(pair, session);
+      PairLink link = direction(pair, session);
       Site primary = session.site(link, link.from());
       Site standby = session.site(link, link.to());
       new ScopeCheck(primary, standby).require().ifPresent(progress::say);
@@ -85,15 +86,14 @@ final class PairVerifyCommand implements Callable<Integer> {
     }
   }
 
-  private static ConnectMirror direction(Pair pair, PairSession session)
-      throws InterruptedException {
-    List<ConnectMirror> links = new ArrayList<>();
+  private static PairLink direction(Pair pair, PairSession session) throws InterruptedException {
+    List<PairLink> links = new ArrayList<>();
     for (Side side : pair.sides()) {
-      ConnectMirror link =
+      PairLink link =
           session
               .logNames()
               .current(
-                  ConnectMirror.withNewId(pair, pair.other(side), side, false),
+                  PairLink.withNewId(pair, pair.other(side), side, false),
                   /* sourceIsLost= */ true);
       if (SiteStatus.read(session.site(link, side)).isStandby()) {
         links.add(link);
@@ -107,7 +107,7 @@ final class PairVerifyCommand implements Callable<Integer> {
     return links.get(0);
   }
 
-  private void compare(PairSession session, ConnectMirror link, PrintWriter out)
+  private void compare(PairSession session, PairLink link, PrintWriter out)
       throws InterruptedException {
     try (MirrorCheck check =
         MirrorCheck.ofLog(

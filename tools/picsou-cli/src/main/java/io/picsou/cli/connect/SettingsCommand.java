@@ -2,10 +2,10 @@ package io.picsou.cli.connect;
 
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.picsou.cli.connect.check.OffsetsLogin;
-import io.picsou.cli.connect.check.Tuning;
-import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.ConnectorRole;
+import io.picsou.pair.internal.check.OffsetsLogin;
+import io.picsou.pair.internal.check.Tuning;
+import io.picsou.pair.internal.model.ConnectorRole;
+import io.picsou.pair.internal.model.PairLink;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -54,43 +54,41 @@ final class SettingsCommand implements Callable<Integer> {
   @Override
   public Integer call() throws IOException {
     PrintWriter out = spec.commandLine().getOut();
-    ConnectMirror mirror = arguments.mirror(replace);
-    mirror
-        .to()
+    PairLink link = arguments.link(replace);
+    link.to()
         .gatewayWarning()
         .ifPresent(text -> spec.commandLine().getErr().println("warning: " + text));
-    if (mirror.to().replicas() > 1
-        && !mirror.isSetInFile(ConnectorRole.PICSOU_SINK, ConnectMirror.ACK_QUORUM)) {
+    if (link.to().replicas() > 1
+        && !link.isSetInFile(ConnectorRole.PICSOU_SINK, PairLink.ACK_QUORUM)) {
       // Only the workers know whether their plugins have the setting.
       spec.commandLine()
           .getErr()
           .printf(
               "note: unlike 'start', this does not set %s=one. Add it to the pair file, unless a"
                   + " replica may be Byzantine or the plugins are older than 1.3.0.%n",
-              ConnectMirror.ACK_QUORUM);
+              PairLink.ACK_QUORUM);
     }
     Set<String> omitted = new TreeSet<>();
     for (ConnectorRole role : ConnectorRole.values()) {
-      Map<String, String> settings = mirror.settings(role);
-      for (Map.Entry<String, String> each : Tuning.all(mirror, role).entrySet()) {
+      Map<String, String> settings = link.settings(role);
+      for (Map.Entry<String, String> each : Tuning.all(link, role).entrySet()) {
         // What the file gives to the sink's consumer is allowed for the source's too.
-        if (mirror.rolesAt(mirror.sideOf(role)).stream()
-            .anyMatch(other -> mirror.settings(other).entrySet().contains(each))) {
+        if (link.rolesAt(link.sideOf(role)).stream()
+            .anyMatch(other -> link.settings(other).entrySet().contains(each))) {
           settings.put(each.getKey(), each.getValue());
-        } else if (!each.getKey().equals(ConnectMirror.ACK_QUORUM)) {
+        } else if (!each.getKey().equals(PairLink.ACK_QUORUM)) {
           omitted.add(each.toString());
         }
       }
-      Set<String> login = OffsetsLogin.of(mirror, role).keySet();
+      Set<String> login = OffsetsLogin.of(link, role).keySet();
       if (!login.isEmpty()) {
         spec.commandLine()
             .getErr()
             .printf(
                 "note: if the workers have exactly-once support and no login for consumers, add %s to %s.%n",
-                String.join(", ", login), mirror.name(role));
+                String.join(", ", login), link.name(role));
       }
-      Path file =
-          directory.resolve(mirror.sideOf(role).name()).resolve(mirror.name(role) + ".json");
+      Path file = directory.resolve(link.sideOf(role).name()).resolve(link.name(role) + ".json");
       Files.createDirectories(file.getParent());
       writePrivately(file, JSON.writeValueAsString(settings) + System.lineSeparator());
       out.println(file);

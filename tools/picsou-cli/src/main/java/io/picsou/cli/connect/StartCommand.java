@@ -1,9 +1,10 @@
 package io.picsou.cli.connect;
 
-import io.picsou.cli.connect.check.SplitCheck;
-import io.picsou.cli.connect.pair.ConnectMirror;
 import io.picsou.cli.failover.RescueOptions;
-import io.picsou.cli.process.ProgressOutput;
+import io.picsou.pair.internal.check.SplitCheck;
+import io.picsou.pair.internal.control.PairSession;
+import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.progress.ProgressOutput;
 import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Request.Consent;
@@ -50,7 +51,7 @@ final class StartCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    ConnectMirror wanted = arguments.mirror(false);
+    PairLink wanted = arguments.link(false);
 
     Request.Replicate request =
         new Request.Replicate(

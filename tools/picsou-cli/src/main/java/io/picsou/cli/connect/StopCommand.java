@@ -1,10 +1,12 @@
 package io.picsou.cli.connect;
 
-import io.picsou.cli.connect.pair.ConnectMirror;
-import io.picsou.cli.connect.pair.ConnectorRole;
-import io.picsou.cli.connect.pair.Pair;
-import io.picsou.cli.connect.pair.Side;
-import io.picsou.cli.process.ProgressOutput;
+import io.picsou.pair.internal.control.PairConnectors;
+import io.picsou.pair.internal.control.PairSession;
+import io.picsou.pair.internal.model.ConnectorRole;
+import io.picsou.pair.internal.model.Pair;
+import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.model.Side;
+import io.picsou.pair.internal.progress.ProgressOutput;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.RepairStore;
 import io.picsou.runner.InvalidConfigurationException;
@@ -46,7 +48,7 @@ final class StopCommand implements Callable<Integer> {
       List<PairConnectors> own = new ArrayList<>();
       for (Side from : pair.sides()) {
         own.addAll(
-            find(session, ConnectMirror.withNewId(pair, from, pair.other(from), false), problems));
+            find(session, PairLink.withNewId(pair, from, pair.other(from), false), problems));
       }
       for (PairConnectors each : own) {
         if (remove) {
@@ -74,8 +76,8 @@ final class StopCommand implements Callable<Integer> {
     if (!receiving.found().containsKey(ConnectorRole.ETCD_SINK) || receiving.link().isEmpty()) {
       return;
     }
-    ConnectMirror direction = receiving.direction();
-    ConnectMirror named =
+    PairLink direction = receiving.direction();
+    PairLink named =
         direction.withLog(direction.from(), receiving.setting(ConnectorRole.ETCD_SINK, "rsm.id"));
     try {
       RepairStore.recordRemoval(session.site(named, named.to()), receiving.link());
@@ -88,8 +90,7 @@ final class StopCommand implements Callable<Integer> {
 
   /** The connectors of one direction, the receiving side first. Refuses those of another pair. */
   private static List<PairConnectors> find(
-      PairSession session, ConnectMirror direction, Set<String> problems)
-      throws InterruptedException {
+      PairSession session, PairLink direction, Set<String> problems) throws InterruptedException {
     List<PairConnectors> own = new ArrayList<>();
     Set<String> ownLinks = new HashSet<>();
     for (Side side : List.of(direction.to(), direction.from())) {

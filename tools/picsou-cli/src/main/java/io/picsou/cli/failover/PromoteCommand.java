@@ -1,7 +1,7 @@
 package io.picsou.cli.failover;
 
 import com.google.protobuf.ByteString;
-import io.picsou.cli.process.ProgressOutput;
+import io.picsou.pair.internal.progress.ProgressOutput;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.failover.Executor;

@@ -1,11 +1,11 @@
 package io.picsou.cli.status;
 
-import io.picsou.cli.rest.ConnectClient;
-import io.picsou.cli.rest.ConnectClient.Request;
-import io.picsou.cli.rest.RegisteredConnector;
-import io.picsou.cli.rest.RestResponse;
-import io.picsou.cli.rest.UnreachableException;
 import io.picsou.cli.status.ConnectorStatus.Flow;
+import io.picsou.pair.internal.rest.ConnectClient;
+import io.picsou.pair.internal.rest.ConnectClient.Request;
+import io.picsou.pair.internal.rest.RegisteredConnector;
+import io.picsou.pair.internal.rest.RestResponse;
+import io.picsou.pair.internal.rest.UnreachableException;
 import io.picsou.transport.internal.handshake.LinkTls;
 import java.io.IOException;
 import java.util.ArrayList;

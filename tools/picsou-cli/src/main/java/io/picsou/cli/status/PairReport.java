@@ -1,6 +1,6 @@
 package io.picsou.cli.status;
 
-import io.picsou.cli.rest.RegisteredConnector;
+import io.picsou.pair.internal.rest.RegisteredConnector;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collection;

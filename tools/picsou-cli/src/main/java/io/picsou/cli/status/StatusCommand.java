@@ -2,12 +2,12 @@ package io.picsou.cli.status;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.picsou.cli.rest.ConnectClient;
-import io.picsou.cli.rest.RegisteredConnector.Task;
-import io.picsou.cli.rest.RestLogin;
-import io.picsou.cli.rest.RestSecurity;
-import io.picsou.cli.rest.WorkerAddress;
+import io.picsou.cli.process.RestLogin;
 import io.picsou.cli.status.WorkerJmx.Bean;
+import io.picsou.pair.internal.rest.ConnectClient;
+import io.picsou.pair.internal.rest.RegisteredConnector.Task;
+import io.picsou.pair.internal.rest.RestSecurity;
+import io.picsou.pair.internal.rest.WorkerAddress;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;

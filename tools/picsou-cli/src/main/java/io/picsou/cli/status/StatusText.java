@@ -1,8 +1,8 @@
 package io.picsou.cli.status;
 
-import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.cli.status.WorkerJmx.Bean;
 import io.picsou.core.protocol.internal.MultipathSender;
+import io.picsou.pair.internal.rest.RegisteredConnector.Task;
 import java.io.PrintWriter;
 import java.util.Comparator;
 import java.util.List;

@@ -33,9 +33,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Failover with real etcd clusters, and a {@link FakeConnectMirror} instead of Kafka Connect.
- * Clients switch to the other side and back, and then one side is lost. Side b is behind etcd's
- * gRPC proxy.
+ * Failover with real etcd clusters, and a {@link FakeLink} instead of Kafka Connect. Clients switch
+ * to the other side and back, and then one side is lost. Side b is behind etcd's gRPC proxy.
  */
 @Tag("slow")
 class FailoverCommandIT {
@@ -43,7 +42,7 @@ class FailoverCommandIT {
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
   private EtcdCluster a;
   private EtcdCluster b;
-  private FakeConnectMirror mirror;
+  private FakeLink mirror;
   private MovingClients clients;
   private Path pair;
   private Operator operator;
@@ -52,7 +51,7 @@ class FailoverCommandIT {
   void start() throws Exception {
     a = closeLater(EtcdCluster.start(directory.resolve("a"), 1));
     b = closeLater(EtcdCluster.start(directory.resolve("b"), 1));
-    mirror = closeLater(new FakeConnectMirror());
+    mirror = closeLater(new FakeLink());
     clients = closeLater(new MovingClients());
     pair =
         Files.write(

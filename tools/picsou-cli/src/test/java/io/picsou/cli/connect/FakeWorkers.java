@@ -18,7 +18,7 @@ import java.util.function.Consumer;
 
 /**
  * The REST interface of one side's Connect workers, as far as the commands use it. What connectors
- * do is up to a {@link FakeConnectMirror}. One request at a time.
+ * do is up to a {@link FakeLink}. One request at a time.
  */
 final class FakeWorkers implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();

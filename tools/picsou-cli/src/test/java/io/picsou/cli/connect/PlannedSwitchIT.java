@@ -28,7 +28,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Planned switches under writes, with real etcd clusters and a {@link FakeConnectMirror}. */
+/** Planned switches under writes, with real etcd clusters and a {@link FakeLink}. */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class PlannedSwitchIT {
@@ -44,7 +44,7 @@ class PlannedSwitchIT {
   private EtcdCluster b;
   private EtcdClient atA;
   private EtcdClient atB;
-  private FakeConnectMirror mirror;
+  private FakeLink mirror;
   private MovingClients clients;
   private Operator operator;
 
@@ -54,7 +54,7 @@ class PlannedSwitchIT {
     b = closeLater(EtcdCluster.start(directory.resolve("b"), 1));
     atA = closeLater(a.client(0));
     atB = closeLater(b.client(0));
-    mirror = closeLater(new FakeConnectMirror());
+    mirror = closeLater(new FakeLink());
     clients = closeLater(new MovingClients());
     // At full speed, the clients would take all CPUs while the commands wait.
     clients.pauseFor(Duration.ofMillis(50));

@@ -2,9 +2,9 @@ package io.picsou.cli.status;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.cli.rest.RegisteredConnector.Task;
 import io.picsou.cli.status.ConnectorStatus.Flow;
 import io.picsou.cli.status.WorkerJmx.Bean;
+import io.picsou.pair.internal.rest.RegisteredConnector.Task;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.HashMap;

@@ -1,0 +1,60 @@
+package io.picsou.pair.internal.check;
+
+import io.picsou.pair.internal.model.ConnectCluster;
+import io.picsou.pair.internal.model.ConnectorRole;
+import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.model.Side;
+import io.picsou.pair.internal.rest.RegisteredConnector;
+import java.util.HashMap;
+import java.util.Map;
+
+/** Finds the connector that shows which settings work at a side. Not thread-safe. */
+public final class Precedents {
+  /**
+   * The registered connector from which a new configuration inherits its tuning.
+   *
+   * @param connector null if there is none
+   * @param isBinding whether its successor must not try further defaults on Kafka's clients
+   * @param sideLacksZstd whether a task of the side's source or sink has failed to load zstd
+   */
+  record Precedent(RegisteredConnector connector, boolean isBinding, boolean sideLacksZstd) {
+    Map<String, String> settings() {
+      return connector == null ? Map.of() : connector.settings();
+    }
+
+    /**
+     * Whether this is the named connector itself, which lacks a setting and is ended by a failover.
+     */
+    boolean endsWithout(String name, String setting) {
+      return isBinding && connector.name().equals(name) && !settings().containsKey(setting);
+    }
+
+    boolean hasFailed() {
+      return connector != null && !connector.failures().isEmpty();
+    }
+  }
+
+  /** In either direction, a side has one source and one sink. */
+  private record Slot(Side side, boolean isSource) {}
+
+  private final Map<Slot, RegisteredConnector> kept = new HashMap<>();
+
+  /**
+   * Makes the connectors of a link binding, also for the link that replaces it after a failover.
+   */
+  public void keep(PairLink link, Map<ConnectorRole, RegisteredConnector> found) {
+    found.forEach(
+        (role, connector) -> kept.put(new Slot(link.sideOf(role), role.isSource()), connector));
+  }
+
+  Precedent of(ConnectCluster workers, PairLink link, ConnectorRole role)
+      throws InterruptedException {
+    RegisteredConnector binding = kept.get(new Slot(link.sideOf(role), role.isSource()));
+    Map<String, RegisteredConnector> all = workers.connectors();
+    boolean lacksZstd =
+        link.rolesAt(link.sideOf(role)).stream()
+            .map(each -> all.get(link.name(each)))
+            .anyMatch(each -> each != null && each.lacksZstd());
+    return new Precedent(all.getOrDefault(link.name(role), binding), binding != null, lacksZstd);
+  }
+}

@@ -1,0 +1,101 @@
+package io.picsou.pair.internal.check;
+
+import static io.picsou.pair.internal.model.ConnectorRole.PICSOU_SINK;
+import static io.picsou.pair.internal.model.ConnectorRole.PICSOU_SOURCE;
+
+import io.picsou.pair.internal.model.ConnectorRole;
+import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.model.Secrets;
+import io.picsou.runner.InvalidConfigurationException;
+import io.picsou.transport.internal.handshake.LinkTls;
+import io.picsou.transport.internal.tls.TlsLoader;
+import io.picsou.transport.settings.OwnCertificate;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509TrustManager;
+import org.apache.kafka.common.config.ConfigException;
+
+/**
+ * Checks that the certificates of both ends fit together, which the workers cannot, because each
+ * validates one end. It reads the files on this machine. Those of the workers may differ, so it
+ * reports no errors.
+ */
+record TlsCheck(PairLink link) {
+  private static final Pattern TRUST_SETTING = Pattern.compile("truststore|tls\\.ca$");
+
+  List<Finding> run() {
+    boolean sends = LinkTls.isOn(link.settings(PICSOU_SINK)::get);
+    if (sends != LinkTls.isOn(link.settings(PICSOU_SOURCE)::get)) {
+      return List.of(); // LinkEndsCheck reports it.
+    }
+    return sends
+        ? List.of(check(PICSOU_SINK, PICSOU_SOURCE), check(PICSOU_SOURCE, PICSOU_SINK))
+        : List.of(Finding.ok("neither side uses TLS, so the link is not encrypted"));
+  }
+
+  private Finding check(ConnectorRole end, ConnectorRole peer) {
+    try {
+      OwnCertificate own = loader(end, TRUST_SETTING.asPredicate().negate()).own();
+      if (own == null) {
+        return Finding.unknown(name(end) + ": the link certificate is empty on this machine");
+      }
+      Optional<String> problem = LinkTls.usageProblem(own.chain()[0]);
+      if (problem.isPresent()) {
+        return Finding.warning(name(end) + ": the link certificate " + problem.get());
+      }
+      X509TrustManager trust = trustManager(loader(peer, TRUST_SETTING.asPredicate()).trusted());
+      // TLS 1.3 does not name a key exchange.
+      trust.checkClientTrusted(own.chain(), "UNKNOWN");
+      trust.checkServerTrusted(own.chain(), "UNKNOWN");
+      return Finding.ok(name(end) + ": the link certificate works in both directions");
+    } catch (CertificateException e) {
+      return Finding.warning(
+          "%s: with the files on this machine, %s does not accept the link certificate in both directions: %s"
+              .formatted(name(end), name(peer), e.getMessage()));
+    } catch (ConfigException
+        | InvalidConfigurationException
+        | GeneralSecurityException
+        | IOException e) {
+      return Finding.unknown(
+          "%s: whether the link certificate works in both directions. Run the check where the stores can be read (%s)"
+              .formatted(name(end), e.getMessage()));
+    }
+  }
+
+  private TlsLoader loader(ConnectorRole role, Predicate<String> needed) {
+    Map<String, String> settings = new HashMap<>(link.settings(role));
+    settings.keySet().removeIf(key -> !LinkTls.isSetting(key) || !needed.test(key));
+    settings.replaceAll((key, value) -> Secrets.resolve(key, value, "Provide the value here too"));
+    return LinkTls.loader(settings);
+  }
+
+  private static X509TrustManager trustManager(List<X509Certificate> trusted)
+      throws GeneralSecurityException, IOException {
+    if (trusted.isEmpty()) {
+      throw new CertificateException("it has no trust store");
+    }
+    KeyStore store = KeyStore.getInstance(KeyStore.getDefaultType());
+    store.load(null, null);
+    for (X509Certificate each : trusted) {
+      store.setCertificateEntry("ca-" + store.size(), each);
+    }
+    TrustManagerFactory factory =
+        TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
+    factory.init(store);
+    return (X509TrustManager) factory.getTrustManagers()[0];
+  }
+
+  private String name(ConnectorRole role) {
+    return link.sideOf(role).name();
+  }
+}

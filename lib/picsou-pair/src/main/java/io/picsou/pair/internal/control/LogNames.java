@@ -1,0 +1,164 @@
+package io.picsou.pair.internal.control;
+
+import io.picsou.pair.internal.model.ConnectorRole;
+import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.model.Side;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.failover.Site;
+import io.picsou.rsm.etcd.internal.snapshot.LogNameStore;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the name of each log of a pair, which is its {@code rsm.id}. Not thread-safe.
+ *
+ * <p>A log is named after the side that it is read from, such as {@code a}. If another log of that
+ * cluster has this name, it is named {@code a-to-c}, or else {@code a-to-c-2} and so on. The key of
+ * the standby's checkpoint records the choice.
+ *
+ * <p>A cluster that cannot be read leaves a name at its default. The planner reports that cluster,
+ * and {@link #reserve} checks the name again.
+ */
+public final class LogNames {
+  private final PairSession session;
+  private final Set<Side> unreadable = new HashSet<>();
+
+  /** The result of {@link #forStart}, until its name is reserved. */
+  private PairLink starting;
+
+  /** Whether that name was chosen because it was free. */
+  private boolean wasFree;
+
+  LogNames(PairSession session) {
+    this.session = session;
+  }
+
+  /**
+   * Returns a link with the names under which its target and its source have applied each other's
+   * log.
+   *
+   * @param sourceIsLost whether the source must not be waited for
+   */
+  public PairLink current(PairLink link, boolean sourceIsLost) throws InterruptedException {
+    PairLink named = withAppliedLog(link, link.from(), link.to());
+    return sourceIsLost ? named : withAppliedLog(named, link.to(), link.from());
+  }
+
+  private PairLink withAppliedLog(PairLink link, Side from, Side to) throws InterruptedException {
+    LogNameStore.Applied applied = applied(link, from, to);
+    return applied == null ? link : link.withLog(from, applied.log());
+  }
+
+  /**
+   * Returns a link whose log may be started: a standby keeps its log, and a new copy gets a name
+   * that no other log has.
+   *
+   * @param replace whether a new copy is made in any case
+   */
+  public PairLink forStart(PairLink given, boolean replace) throws InterruptedException {
+    return choose(given, replace, /* asksWorkers= */ true);
+  }
+
+  /** Like {@link #forStart}, for the log that a planned switch begins. */
+  PairLink forReversal(PairLink given, boolean asksWorkers) throws InterruptedException {
+    return choose(given, /* replace= */ false, asksWorkers);
+  }
+
+  private PairLink choose(PairLink given, boolean replace, boolean asksWorkers)
+      throws InterruptedException {
+    Side from = given.from();
+    PairLink link = withAppliedLog(given, given.to(), from);
+    LogNameStore.Applied applied = applied(link, from, link.to());
+    wasFree = false;
+    if (applied != null && (applied.promoting() || !(applied.fenced() || replace))) {
+      starting = link.withLog(from, applied.log());
+      return starting;
+    }
+    String registered = asksWorkers ? registeredName(link) : "";
+    String previous = registered.isEmpty() && applied != null ? applied.log() : registered;
+    starting = previous.isEmpty() ? link : link.withLog(from, previous);
+    wasFree = previous.isEmpty();
+    try {
+      if (unreadable.isEmpty() && (wasFree || !isOwn(starting))) {
+        LogNameStore names = store(link, from);
+        String to = link.to().name();
+        Optional<String> begun =
+            names.begunFor(link.name(ConnectorRole.ETCD_SOURCE), from.name(), to);
+        wasFree = begun.isEmpty();
+        starting = link.withLog(from, wasFree ? names.firstFree(from.name(), to) : begun.get());
+      }
+    } catch (RsmException e) {
+      unreadable.add(from);
+    }
+    return starting;
+  }
+
+  /**
+   * Fails if a new copy of the log from {@link #forStart} would end another log. Call it before any
+   * change for that copy. It does nothing if no log is being started.
+   */
+  void reserve() throws InterruptedException {
+    requireName(/* reserves= */ true);
+  }
+
+  /** Like {@link #reserve}, for a caller that takes a free name in a transaction of its own. */
+  void confirm() throws InterruptedException {
+    requireName(/* reserves= */ false);
+  }
+
+  /** Returns whether {@link #forStart} has chosen a name that no log had. */
+  boolean wasFree() {
+    return wasFree;
+  }
+
+  private void requireName(boolean reserves) throws InterruptedException {
+    PairLink link = starting;
+    if (link == null) {
+      return;
+    }
+    String from = link.from().name();
+    LogNameStore names = store(link, link.from());
+    if (wasFree && !(reserves ? names.reserve(link.log()) : names.isFree(link.log()))) {
+      throw RsmException.fatal(
+          "Another log of %s has just taken the name %s. Repeat this command."
+              .formatted(from, link.log()));
+    }
+    if (!wasFree && !isOwn(link)) {
+      throw RsmException.fatal(
+          ("%s needs a new copy, but another log of %s has the name %s too. To make that copy under"
+                  + " a new name, run: picsou connect start %s %2$s %1$s --replace")
+              .formatted(link.to().name(), from, link.log(), link.pair().argument()));
+    }
+    starting = null;
+  }
+
+  private boolean isOwn(PairLink link) throws InterruptedException {
+    return store(link, link.from())
+        .isOnlyFor(
+            link.log(), link.name(ConnectorRole.ETCD_SOURCE), link.from().name(), link.to().name());
+  }
+
+  private LogNameStore.Applied applied(PairLink link, Side from, Side to)
+      throws InterruptedException {
+    try {
+      return unreadable.contains(to) ? null : store(link, to).applied(from.name(), to.name());
+    } catch (RsmException e) {
+      unreadable.add(to);
+      return null;
+    }
+  }
+
+  /** Returns the name in the pair's own sink connector, or an empty string if there is none. */
+  private String registeredName(PairLink link) throws InterruptedException {
+    PairConnectors receiving = session.find(link, link.to());
+    return receiving == null || receiving.areForeign(Set.of())
+        ? ""
+        : receiving.setting(ConnectorRole.ETCD_SINK, "rsm.id");
+  }
+
+  private LogNameStore store(PairLink link, Side side) throws InterruptedException {
+    Site site = session.site(link, side);
+    return new LogNameStore(site.etcd(), site.config().appliedPrefix());
+  }
+}

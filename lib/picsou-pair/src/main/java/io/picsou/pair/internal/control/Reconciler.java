@@ -1,0 +1,162 @@
+package io.picsou.pair.internal.control;
+
+import io.picsou.pair.internal.model.ConnectCluster;
+import io.picsou.pair.internal.model.ConnectorRole;
+import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.model.Side;
+import io.picsou.pair.internal.planner.Action;
+import io.picsou.pair.internal.planner.Action.Call;
+import io.picsou.pair.internal.planner.Action.Result;
+import io.picsou.pair.internal.planner.Action.Verdict;
+import io.picsou.pair.internal.planner.Action.Wait;
+import io.picsou.pair.internal.planner.ConnectorPlanner;
+import io.picsou.pair.internal.planner.Goal;
+import io.picsou.pair.internal.planner.Journal;
+import io.picsou.pair.internal.planner.LinkState;
+import io.picsou.pair.internal.progress.ProgressOutput;
+import io.picsou.pair.internal.progress.Time;
+import io.picsou.pair.internal.rest.RegisteredConnector;
+import io.picsou.pair.internal.rest.WorkerAddress;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.records.DrainReport;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The loop that brings the connectors of a link to a goal: it observes them, asks the {@link
+ * ConnectorPlanner}, and carries out its action. Not thread-safe.
+ */
+public final class Reconciler {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+
+  private final PairWorkers workers;
+  private final PairLink link;
+  private final ProgressOutput out;
+  private final Time time;
+
+  /** The following describe the last goal, also after an exception. */
+  private final Map<ConnectorRole, List<Long>> offsets = new EnumMap<>(ConnectorRole.class);
+
+  private final List<Call> changes = new ArrayList<>();
+  private long received;
+
+  Reconciler(PairWorkers workers, PairLink link, ProgressOutput out, Time time) {
+    this.workers = workers;
+    this.link = link;
+    this.out = out;
+    this.time = time;
+  }
+
+  /**
+   * Reaches a goal that does not depend on the standby's etcd cluster, or throws.
+   *
+   * @return whether that has taken any change
+   */
+  boolean require(Goal goal) throws InterruptedException {
+    Result result = run(goal, null);
+    if (result.verdict() == Verdict.FAILED) {
+      throw RsmException.fatal(result.reason());
+    }
+    return !changes.isEmpty();
+  }
+
+  /**
+   * Works on a goal until the planner ends it.
+   *
+   * @param standby null unless the goal is a delivery or a drain
+   */
+  Result run(Goal goal, Standby standby) throws InterruptedException {
+    offsets.clear();
+    changes.clear();
+    LinkState state = observe(goal, standby);
+    received = state.received();
+    Journal journal = Journal.begin(state, time.now());
+    try (ProgressOutput.Waiting waiting = out.beginWait()) {
+      while (true) {
+        Action action = ConnectorPlanner.next(goal, state, journal);
+        if (action instanceof Call call) {
+          journal = journal.with(call, send(call, standby), time.now());
+        } else if (action instanceof Wait wait) {
+          waiting.set(wait.subject());
+          time.sleep(POLL_INTERVAL);
+        } else {
+          return (Result) action;
+        }
+        long checkpoint = state.checkpoint();
+        state = observe(goal, standby);
+        journal =
+            journal.at(time.now(), state.checkpoint() > checkpoint || state.received() > received);
+        received = Math.max(received, state.received());
+      }
+    }
+  }
+
+  /** Whether the last goal has ended after a stop. That may take effect even if it has failed. */
+  boolean mayHaveLeftStopped(ConnectorRole role) {
+    return changes.lastIndexOf(new Call(Action.Operation.STOP, role))
+        > changes.lastIndexOf(new Call(Action.Operation.RESUME, role));
+  }
+
+  /** Returns the last entry that was seen at the standby's side during the last goal. */
+  long received() {
+    return received;
+  }
+
+  private LinkState observe(Goal goal, Standby standby) throws InterruptedException {
+    Map<ConnectorRole, RegisteredConnector> connectors = new EnumMap<>(ConnectorRole.class);
+    Map<ConnectorRole, RegisteredConnector> backups = new EnumMap<>(ConnectorRole.class);
+    boolean hasLostWorker = false;
+    Duration changeTimeout = Duration.ZERO;
+    for (Side side : goal.roles().stream().map(link::sideOf).distinct().toList()) {
+      ConnectCluster cluster = workers.at(side);
+      Map<String, RegisteredConnector> all = cluster.connectors();
+      Set<WorkerAddress> lost = cluster.unreachable().keySet();
+      hasLostWorker |= !lost.isEmpty();
+      changeTimeout = Collections.max(List.of(changeTimeout, cluster.retryTimeout()));
+      for (ConnectorRole role : link.rolesAt(side)) {
+        Optional.ofNullable(all.get(link.name(role)))
+            .ifPresent(found -> connectors.put(role, found.withLostWorkers(lost)));
+        Optional.ofNullable(all.get(PairWorkers.backupName(link, role)))
+            .ifPresent(found -> backups.put(role, found));
+      }
+    }
+    Map<Integer, DrainReport> reports = goal instanceof Goal.Drained ? standby.reports() : Map.of();
+    long checkpoint = standby == null ? 0 : standby.checkpoint();
+    return new LinkState(
+        connectors,
+        backups,
+        Map.copyOf(offsets),
+        checkpoint,
+        reports,
+        hasLostWorker,
+        changeTimeout);
+  }
+
+  /** Returns the answer to a check, and false for any other call. */
+  private boolean send(Call call, Standby standby) throws InterruptedException {
+    ConnectorRole role = call.role();
+    switch (call.operation()) {
+      case CHECK_ORPHANED -> {
+        return workers.at(link.sideOf(role)).isOrphaned(link.name(role));
+      }
+      case CHECK_CAN_REPORT -> {
+        return workers.canReport(link, call.settings());
+      }
+      case REQUEST_REPORTS -> standby.requestReports();
+      case READ_OFFSETS ->
+          offsets.put(
+              role, workers.offsets(link, role).stream().map(SourceOffsets::sequence).toList());
+      default -> {
+        changes.add(call);
+        workers.change(link, call);
+      }
+    }
+    return false;
+  }
+}

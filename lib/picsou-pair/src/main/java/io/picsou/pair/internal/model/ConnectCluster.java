@@ -1,0 +1,568 @@
+package io.picsou.pair.internal.model;
+
+import static io.picsou.pair.internal.rest.ConnectClient.connectorPath;
+
+import com.fasterxml.jackson.core.type.TypeReference;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.picsou.pair.internal.progress.Background;
+import io.picsou.pair.internal.progress.ProgressOutput;
+import io.picsou.pair.internal.progress.Time;
+import io.picsou.pair.internal.rest.ConnectClient;
+import io.picsou.pair.internal.rest.ConnectClient.Request;
+import io.picsou.pair.internal.rest.RegisteredConnector;
+import io.picsou.pair.internal.rest.RestResponse;
+import io.picsou.pair.internal.rest.RestResponse.Offset;
+import io.picsou.pair.internal.rest.RestSecurity;
+import io.picsou.pair.internal.rest.UnreachableException;
+import io.picsou.pair.internal.rest.WorkerAddress;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.failover.Liveness;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+
+/** The operations on connectors that the commands need, at the Connect cluster of one side. */
+public final class ConnectCluster {
+  /** Longer than the 30 s for which a worker's Kafka clients wait for a silent broker. */
+  private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(35);
+
+  /** The limit of a request that a promotion can do without, such as one to the lost side. */
+  public static final Duration OPTIONAL_TIMEOUT = Duration.ofSeconds(10);
+
+  /** How long a rebalance may take, as after the loss of a worker. */
+  private static final Duration REBALANCE_TIMEOUT = Duration.ofMinutes(2);
+
+  /**
+   * A lost host may have had a broker too. The workers' own Kafka clients each wait for it in turn,
+   * and by default an idle client keeps it in its metadata for five minutes ({@code
+   * metadata.max.age.ms}).
+   */
+  private static final Duration LOST_HOST_TIMEOUT = Duration.ofMinutes(5);
+
+  /** Validation does not wait for a rebalance, so an error that lasts is permanent. */
+  private static final Duration VALIDATION_TIMEOUT = Duration.ofSeconds(5);
+
+  /** Covers one request that is forwarded to a silent worker, and its repetition. */
+  private static final Duration OWNER_TIMEOUT = REQUEST_TIMEOUT.plusSeconds(10);
+
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  private final Side side;
+  private final RestSecurity defaults;
+  private final ProgressOutput out;
+  private Transport transport;
+  private Duration minRetryTimeout = Duration.ZERO;
+  private boolean isNeeded = true;
+
+  /** Whether a worker has shown that it knows all connectors. */
+  private boolean started;
+
+  /** The limit for each request with all its repetitions, or null. */
+  private Duration deadline;
+
+  /** Null until {@link #contact} is called. */
+  private FirstContact.Answers<WorkerAddress> contact;
+
+  /** The addresses that have failed at first contact, but only with an error of a gateway. */
+  private final Set<WorkerAddress> gateways = ConcurrentHashMap.newKeySet();
+
+  /** Null until the workers have answered or timed out. */
+  private Map<WorkerAddress, String> unreachable;
+
+  /** Delivers a request to the workers, and repeats it while they are not ready for it. */
+  public interface Transport {
+    RestResponse send(Request request, Duration limit)
+        throws UnreachableException, InterruptedException;
+  }
+
+  /** Reaches the workers by other means than HTTP. */
+  public ConnectCluster(Side side, Transport transport) {
+    this(side, new RestSecurity(null, null, null, null), ProgressOutput.silent());
+    this.unreachable = Map.of();
+    this.transport = transport;
+  }
+
+  /**
+   * @param defaults the credentials of the command line
+   */
+  public ConnectCluster(Side side, RestSecurity defaults, ProgressOutput out) {
+    this.side = side;
+    this.defaults = defaults;
+    this.out = out;
+  }
+
+  /**
+   * Repeats requests for at least this long.
+   *
+   * @param needed false if the operator has declared the side lost, so that it gets no extra time
+   */
+  public void retryFor(Duration timeout, boolean needed) {
+    isNeeded = needed;
+    minRetryTimeout = timeout;
+  }
+
+  /**
+   * Limits each request and each change, for work that the command can do without. Null ends that.
+   */
+  public void limitTo(Duration limit) {
+    deadline = limit;
+  }
+
+  /** Returns how long the workers may take for a change. */
+  public Duration retryTimeout() throws InterruptedException {
+    if (deadline != null) {
+      return deadline;
+    }
+    boolean mayRecover = isNeeded && !unreachable().isEmpty() && anyAnswers();
+    return Collections.max(
+        List.of(minRetryTimeout, mayRecover ? LOST_HOST_TIMEOUT : REBALANCE_TIMEOUT));
+  }
+
+  private boolean anyAnswers() throws InterruptedException {
+    return !unreachable().keySet().containsAll(side.addresses());
+  }
+
+  /**
+   * All connectors by name, each with its info and status. It takes two requests, because Connect
+   * omits a connector that has no status yet from a list that expands the status.
+   */
+  public Map<String, RegisteredConnector> connectors() throws InterruptedException {
+    awaitStartup();
+    return get("/connectors?expand=info").connectors(get("/connectors?expand=status"));
+  }
+
+  /**
+   * Takes a worker that lists these connectors to have started. That saves {@link #awaitStartup},
+   * which a rebalance or a silent broker can delay for minutes.
+   */
+  public void expect(Collection<String> names) throws InterruptedException {
+    if (!started) {
+      RestResponse list = send(Request.get("/connectors?expand=info"), retryTimeout());
+      started = list.isSuccess() && list.connectors(list).keySet().containsAll(names);
+    }
+  }
+
+  /**
+   * A worker that is starting lists no connectors, because it has not read its config topic yet. A
+   * request for a single connector is answered only after that, even if no connector has the name.
+   */
+  private void awaitStartup() throws InterruptedException {
+    if (!started) {
+      Request request = Request.get(connectorPath("picsou-startup-check"));
+      RestResponse response = send(request, retryTimeout());
+      if (isTemporary(response)) {
+        throw new RsmException(
+            "the workers of %s are not ready: %s".formatted(side.name(), response.error()),
+            true,
+            null);
+      }
+      started = true;
+    }
+  }
+
+  /**
+   * The errors that the workers find in a connector's settings, by setting. Absent if a gateway
+   * does not route validation requests.
+   */
+  public Optional<Map<String, String>> validate(String name, Map<String, String> settings)
+      throws InterruptedException {
+    Request request = validation(name, settings);
+    RestResponse response = send(request, VALIDATION_TIMEOUT);
+    if (response.status() == RestResponse.NOT_FOUND) {
+      return Optional.empty();
+    }
+    Map<String, String> errors = checked(request, response).invalidSettings();
+    errors.replaceAll((key, error) -> Secrets.redact(error, settings));
+    return Optional.of(errors);
+  }
+
+  /**
+   * Whether each listed worker that answers is known to accept the settings. A worker validates
+   * with its own plugins, which differ during an upgrade.
+   */
+  public boolean allAccept(String name, Map<String, String> settings) throws InterruptedException {
+    for (ConnectCluster worker : answeringWorkers()) {
+      if (!worker.validate(name, settings).map(Map::isEmpty).orElse(false)) {
+        return false;
+      }
+    }
+    return anyAnswers();
+  }
+
+  /**
+   * Whether the plugin of a connector is known to define a setting on each listed worker that
+   * answers.
+   */
+  public boolean allDefine(String name, Map<String, String> settings, String key)
+      throws InterruptedException {
+    for (ConnectCluster worker : answeringWorkers()) {
+      Request request = validation(name, settings);
+      RestResponse response = worker.send(request, REQUEST_TIMEOUT);
+      if (response.isServerError()) {
+        // Unlike a gateway that blocks validations, this may pass, and must not count as an answer.
+        requireSuccess(request, response);
+      }
+      if (!response.definesSetting(key)) {
+        return false;
+      }
+    }
+    return anyAnswers();
+  }
+
+  private static Request validation(String name, Map<String, String> settings) {
+    String path = "/connector-plugins/" + settings.get("connector.class") + "/config/validate";
+    return new Request("PUT", path, JSON.<ObjectNode>valueToTree(settings).put("name", name));
+  }
+
+  private List<ConnectCluster> answeringWorkers() throws InterruptedException {
+    if (side.addresses().size() == 1) {
+      return List.of(this);
+    }
+    Set<WorkerAddress> down = unreachable().keySet();
+    return side.addresses().stream()
+        .filter(each -> !down.contains(each))
+        .map(each -> new ConnectCluster(side, overHttp(clientOf(List.of(each)))))
+        .toList();
+  }
+
+  /** The committed offsets of a connector. */
+  public Optional<List<Offset>> offsets(String name) throws InterruptedException {
+    return get(connectorPath(name) + "/offsets").offsets();
+  }
+
+  /** Whether the workers cannot read a source's offsets, as if its consumer cannot log in. */
+  public boolean failsToReadOffsets(String name) throws InterruptedException {
+    // This waits for any rebalance, which would fail the next request too.
+    send(Request.get(connectorPath(name)), retryTimeout());
+    try {
+      return send(Request.get(connectorPath(name) + "/offsets"), VALIDATION_TIMEOUT)
+          .isServerError();
+    } catch (RsmException e) {
+      // A consumer with the wrong protocol hangs. Workers that are down fail this request as well.
+      return send(Request.get(connectorPath(name)), retryTimeout()).isSuccess();
+    }
+  }
+
+  /**
+   * Returns the values that the listed workers recommend for a setting, or nothing if none is known
+   * to define it.
+   */
+  public Optional<List<String>> recommendedValues(
+      String name, Map<String, String> settings, String key) throws InterruptedException {
+    List<String> values = new ArrayList<>();
+    boolean isDefined = false;
+    for (ConnectCluster worker : answeringWorkers()) {
+      RestResponse response = worker.send(validation(name, settings), VALIDATION_TIMEOUT);
+      isDefined |= response.definesSetting(key);
+      values.addAll(response.recommendedValues(key));
+    }
+    return isDefined ? Optional.of(values) : Optional.empty();
+  }
+
+  /** Contacts all listed workers, and does not wait for them. */
+  public void contact(FirstContact round) {
+    if (contact == null) {
+      contact =
+          round.ask(
+              side.addresses(),
+              this::ping,
+              isNeeded,
+              isNeeded ? this::contactTimeout : lostContactTimeout());
+    }
+  }
+
+  private Duration contactTimeout() {
+    return Collections.max(List.of(FirstContact.LONG_TIMEOUT, minRetryTimeout));
+  }
+
+  /**
+   * A slow worker of the lost side can still save writes, so only hosts that accept no connection
+   * are given up early.
+   */
+  private Supplier<Duration> lostContactTimeout() {
+    List<String> hosts = side.addresses().stream().map(WorkerAddress::hostAndPort).toList();
+    CompletableFuture<Boolean> accepts = Liveness.probeConnections(hosts);
+    return () -> accepts.getNow(true) ? OPTIONAL_TIMEOUT : FirstContact.LOST_TIMEOUT;
+  }
+
+  /** A worker lists its connectors without Kafka and without its leader. */
+  private String ping(WorkerAddress worker) throws InterruptedException {
+    ConnectClient client = clientOf(List.of(worker));
+    Duration start = Time.SYSTEM.now();
+    while (true) {
+      Duration attempt = Time.SYSTEM.now();
+      try {
+        client.retry(
+            Request.get("/connectors"),
+            FirstContact.SHORT_TIMEOUT.minusSeconds(1),
+            response -> false,
+            reason -> {});
+        return "";
+      } catch (UnreachableException e) {
+        Duration now = Time.SYSTEM.now();
+        boolean hasTimedOut = now.minus(attempt).compareTo(REQUEST_TIMEOUT) >= 0;
+        if (e.isTemporary() && !hasTimedOut) {
+          gateways.add(worker);
+        }
+        if (!hasTimedOut || now.minus(start).compareTo(contactTimeout()) >= 0) {
+          return e.getMessage();
+        }
+      }
+    }
+  }
+
+  /** Returns the listed workers that did not answer at first contact, with the reasons. */
+  public Map<WorkerAddress, String> unreachable() throws InterruptedException {
+    if (unreachable == null) {
+      contact(new FirstContact());
+
+      try (ProgressOutput.Waiting wait = out.beginWait()) {
+        wait.set("the workers of %s to answer".formatted(side.name()));
+        unreachable = contact.failures();
+      }
+    }
+    return unreachable;
+  }
+
+  /**
+   * Whether a connector's instance has no worker. Its status cannot show that, so this asks for a
+   * restart of the instance, which leaves its tasks running.
+   */
+  public boolean isOrphaned(String name) throws InterruptedException {
+    Request request = new Request("POST", connectorPath(name) + "/restart", null);
+    return hasNoOwner(request, send(request, OWNER_TIMEOUT));
+  }
+
+  /** Connect words it like this if the leader knows no worker to forward the restart to. */
+  private static boolean hasNoOwner(Request request, RestResponse response) {
+    return request.path().endsWith("/restart")
+        && response.status() == RestResponse.CONFLICT
+        && response.body().contains("no known leader URL");
+  }
+
+  /** Creates a connector in the state STOPPED. */
+  public void create(String name, Map<String, String> settings) throws InterruptedException {
+    Object body = Map.of("name", name, "config", settings, "initial_state", "STOPPED");
+    Request request = new Request("POST", "/connectors", JSON.valueToTree(body));
+    RestResponse response = send(request, retryTimeout());
+    if (!existsAlready(response)) {
+      requireSuccess(request, response);
+      return;
+    }
+    // An existing connector counts as success only if this same request was delivered twice.
+    RegisteredConnector existing = connectors().get(name);
+    if (existing == null || !existing.settings().equals(settings)) {
+      throw RsmException.fatal(
+          "connector %s already exists at %s with other settings. Run this command again"
+              .formatted(name, side.name()));
+    }
+  }
+
+  public void change(String name, Map<String, String> settings) throws InterruptedException {
+    apply(new Request("PUT", connectorPath(name) + "/config", JSON.valueToTree(settings)));
+  }
+
+  /** Stops the connector's tasks. It keeps its offsets. */
+  public void stop(String name) throws InterruptedException {
+    apply("PUT", name, "/stop");
+  }
+
+  public void pause(String name) throws InterruptedException {
+    apply("PUT", name, "/pause");
+  }
+
+  public void resume(String name) throws InterruptedException {
+    apply("PUT", name, "/resume");
+  }
+
+  /** Restarts the instance and the tasks of a connector that have failed. */
+  public void restartFailed(String name) throws InterruptedException {
+    apply("POST", name, "/restart?includeTasks=true&onlyFailed=true");
+  }
+
+  /** Restarts a connector and its tasks. Returns false if the login may not do that. */
+  public boolean restartIfAllowed(String name) throws InterruptedException {
+    Request request = new Request("POST", connectorPath(name) + "/restart?includeTasks=true", null);
+    RestResponse response = send(request, retryTimeout());
+    if (!response.isForbidden()) {
+      requireSuccess(request, response);
+    }
+    return response.isSuccess();
+  }
+
+  /** Resets the offsets of a stopped connector. */
+  public void resetOffsets(String name) throws InterruptedException {
+    apply("DELETE", name, "/offsets");
+  }
+
+  /** Changes offsets of a stopped source connector. A null offset deletes that of its partition. */
+  public void alterOffsets(String name, List<Offset> offsets) throws InterruptedException {
+    JsonNode body = JSON.valueToTree(Map.of("offsets", offsets));
+    apply(new Request("PATCH", connectorPath(name) + "/offsets", body));
+  }
+
+  public void remove(String name) throws InterruptedException {
+    apply("DELETE", name, "");
+  }
+
+  /** A client for some of the side's workers. */
+  public ConnectClient clientOf(List<WorkerAddress> addresses) {
+    return new ConnectClient(addresses, side.restSecurity().orElse(defaults), REQUEST_TIMEOUT);
+  }
+
+  private void apply(String method, String name, String action) throws InterruptedException {
+    apply(new Request(method, connectorPath(name) + action, null));
+  }
+
+  private void apply(Request request) throws InterruptedException {
+    RestResponse response = send(request, retryTimeout());
+    // A request is repeated if its response was lost, so a DELETE may find nothing to delete.
+    if (response.status() != RestResponse.NOT_FOUND || !request.method().equals("DELETE")) {
+      requireSuccess(request, response);
+    }
+  }
+
+  private RestResponse get(String path) throws InterruptedException {
+    Request request = Request.get(path);
+    return checked(request, send(request, retryTimeout()));
+  }
+
+  private RestResponse checked(Request request, RestResponse response) {
+    requireSuccess(request, response);
+    if (!response.isObject()) {
+      throw RsmException.fatal(
+          "the response to %s is not Kafka Connect's. Check %s.workers"
+              .formatted(request, side.name()));
+    }
+    return response;
+  }
+
+  private void requireSuccess(Request request, RestResponse response) {
+    if (!response.isSuccess()) {
+      throw RsmException.fatal(
+          "the workers of %s refuse %s: %s"
+              .formatted(side.name(), request, redact(response.error(), request)));
+    }
+  }
+
+  /** Workers quote settings in their errors. */
+  private static String redact(String error, Request request) {
+    if (request.body() == null || request.body().has("offsets")) {
+      return error;
+    }
+    JsonNode config = request.body().has("config") ? request.body().get("config") : request.body();
+    return Secrets.redact(
+        error, JSON.convertValue(config, new TypeReference<Map<String, String>>() {}));
+  }
+
+  private RestResponse send(Request request, Duration limit) throws InterruptedException {
+    if (transport == null) {
+      transport = chooseWorkers();
+    }
+    RestResponse response =
+        deadline == null ? deliver(request, limit) : deliverWithinDeadline(request);
+    if (!anyAnswers()) {
+      // The workers have returned, so the first contact says nothing about them any more.
+      unreachable = Map.of();
+    }
+    return response;
+  }
+
+  private Transport chooseWorkers() throws InterruptedException {
+    List<WorkerAddress> addresses = new ArrayList<>(side.addresses());
+    if (anyAnswers()) {
+      Transport all = overHttp(clientOf(addresses));
+      return addresses.removeAll(unreachable.keySet())
+          ? preferring(overHttp(clientOf(addresses)), all)
+          : all;
+    }
+    // A gateway may still find a worker.
+    addresses.retainAll(gateways);
+    if (addresses.isEmpty() || !isNeeded) {
+      throw noAnswer(String.join("; ", unreachable.values()));
+    }
+    return overHttp(clientOf(addresses));
+  }
+
+  /** Workers whose Kafka cluster is lost accept requests, but do not answer them. */
+  private RestResponse deliverWithinDeadline(Request request) throws InterruptedException {
+    Duration limit = deadline;
+    Background<RestResponse> pending = new Background<>(() -> deliver(request, limit));
+    try {
+      return pending
+          .await(limit)
+          .orElseThrow(
+              () ->
+                  noAnswer(
+                      "%s has not succeeded within %d s".formatted(request, limit.toSeconds())));
+    } finally {
+      pending.cancel();
+    }
+  }
+
+  private RestResponse deliver(Request request, Duration limit) throws InterruptedException {
+    try {
+      return transport.send(request, limit);
+    } catch (UnreachableException e) {
+      throw noAnswer(e.getMessage());
+    }
+  }
+
+  private RsmException noAnswer(String reason) {
+    return new RsmException(
+        "no worker of %s answers (%s)".formatted(side.name(), reason), true, null);
+  }
+
+  /** Asks silent workers only if the others are gone, because each attempt would wait for them. */
+  private static Transport preferring(Transport answering, Transport all) {
+    return (request, limit) -> {
+      try {
+        return answering.send(request, limit);
+      } catch (UnreachableException e) {
+        if (e.isTemporary()) {
+          throw e;
+        }
+        return all.send(request, limit);
+      }
+    };
+  }
+
+  private Transport overHttp(ConnectClient client) {
+    return (request, limit) -> {
+      String subject = "the workers of %s: %s".formatted(side.name(), request);
+      try (ProgressOutput.Waiting wait = out.beginWait()) {
+        // The list is polled during longer waits, whose own subject says more.
+        if (!request.path().startsWith("/connectors?")) {
+          wait.set(subject);
+        }
+        return client.retry(
+            request,
+            limit,
+            response -> isTemporary(response) && !hasNoOwner(request, response),
+            reason -> wait.set(subject + ": " + redact(reason, request)));
+      }
+    };
+  }
+
+  /** Whether the cluster is rebalancing, or the tasks of a stopped connector still run. */
+  public static boolean isTemporary(RestResponse response) {
+    return !response.isSuccess()
+        && ((response.status() == RestResponse.CONFLICT && !existsAlready(response))
+            || response.isServerError()
+            || response.body().contains("STOPPED state"));
+  }
+
+  private static boolean existsAlready(RestResponse response) {
+    return response.status() == RestResponse.CONFLICT && response.body().contains("already exists");
+  }
+}

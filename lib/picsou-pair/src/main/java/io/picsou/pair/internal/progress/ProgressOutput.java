@@ -1,0 +1,146 @@
+package io.picsou.pair.internal.progress;
+
+import io.picsou.rsm.etcd.internal.scan.ProgressListener;
+import java.io.PrintWriter;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Timer;
+import java.util.TimerTask;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Prints the lines of a command, and fills each pause with what it is waiting for. Thread-safe. */
+public final class ProgressOutput implements ProgressListener, AutoCloseable {
+  /** With the timer's period, this keeps each pause below five seconds. */
+  private static final Duration MAX_SILENCE = Duration.ofSeconds(4);
+
+  private static final long TIMER_MILLIS = 200;
+
+  private final Consumer<String> out;
+  private final Time time;
+  private final Duration startedAt;
+
+  /** The newest subject is the most specific one, and comes last. */
+  private final List<Waiting> subjects = new ArrayList<>();
+
+  private Timer timer;
+  private String step = "check the clusters";
+  private Duration printedAt;
+  private boolean isMuted;
+
+  /** The unfinished activity within the step, or null. */
+  private String activity;
+
+  private long percent;
+
+  /** One wait, which lasts until it is closed. */
+  public final class Waiting implements AutoCloseable {
+    private volatile String subject;
+
+    /** Names what is awaited. The subject completes the words "waiting for". */
+    public void set(String awaited) {
+      subject = awaited;
+    }
+
+    @Override
+    public void close() {
+      synchronized (ProgressOutput.this) {
+        subjects.remove(this);
+      }
+    }
+  }
+
+  /** Creates an output that fills no pause unless {@link #tick} is called. */
+  public ProgressOutput(Consumer<String> out, Time time) {
+    this.out = out;
+    this.time = time;
+    this.startedAt = time.now();
+    this.printedAt = startedAt;
+  }
+
+  /** Returns an output that prints nothing. */
+  public static ProgressOutput silent() {
+    return new ProgressOutput(line -> {}, Time.SYSTEM);
+  }
+
+  /** Returns an output that fills pauses until it is closed. */
+  public static ProgressOutput start(PrintWriter writer) {
+    ProgressOutput output =
+        new ProgressOutput(
+            line -> {
+              writer.println(line);
+              writer.flush();
+            },
+            Time.SYSTEM);
+    output.timer = new Timer("picsou-progress", /* isDaemon= */ true);
+    output.timer.schedule(
+        new TimerTask() {
+          @Override
+          public void run() {
+            output.tick();
+          }
+        },
+        TIMER_MILLIS,
+        TIMER_MILLIS);
+    return output;
+  }
+
+  /** Prints one line. */
+  public synchronized void say(String line) {
+    out.accept(line);
+    printedAt = time.now();
+  }
+
+  /** Names the work that follows, as an infinitive without "to". */
+  public synchronized void beginStep(String next) {
+    step = next;
+    activity = null;
+  }
+
+  @Override
+  public synchronized void onProgress(String current, long done, long total) {
+    activity = done < total ? current : null;
+    percent = 100 * done / Math.max(1, total);
+  }
+
+  /** Begins a wait within the current step. */
+  public synchronized Waiting beginWait() {
+    Waiting wait = new Waiting();
+    subjects.add(wait);
+    return wait;
+  }
+
+  /** Fills no pause while the operator answers a question. */
+  public boolean whileMuted(BooleanSupplier question) {
+    setMuted(true);
+    try {
+      return question.getAsBoolean();
+    } finally {
+      setMuted(false);
+    }
+  }
+
+  private synchronized void setMuted(boolean muted) {
+    isMuted = muted;
+    printedAt = time.now();
+  }
+
+  synchronized void tick() {
+    if (!isMuted && time.now().minus(printedAt).compareTo(MAX_SILENCE) >= 0) {
+      String text = activity == null ? "current step: " + step : activity + ": " + percent + "%";
+      for (Waiting each : subjects) {
+        text = each.subject == null ? text : "waiting for " + each.subject;
+      }
+      say("  [%d s] %s".formatted(time.now().minus(startedAt).toSeconds(), text));
+    }
+  }
+
+  @Override
+  public void close() {
+    setMuted(true);
+    if (timer != null) {
+      timer.cancel();
+    }
+  }
+}

@@ -1,0 +1,81 @@
+package io.picsou.pair.internal.check;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
+import io.picsou.pair.internal.model.Pair;
+import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.model.Side;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+class TlsCheckTest {
+  private final Map<String, String> a =
+      new HashMap<>(Map.of("workers", "a0", "etcd.endpoints", "a0:1"));
+  private final Map<String, String> b =
+      new HashMap<>(Map.of("workers", "b0", "etcd.endpoints", "b0:1"));
+
+  private static X509Bundle authority() throws Exception {
+    return new CertificateBuilder()
+        .subject("CN=ca")
+        .setIsCertificateAuthority(true)
+        .buildSelfSigned();
+  }
+
+  private static void secure(Map<String, String> side, CertificateBuilder builder, X509Bundle ca)
+      throws Exception {
+    X509Bundle own = builder.subject("CN=replica").buildIssuedBy(ca);
+    side.put("picsou.ssl.keystore.type", "PEM");
+    side.put("picsou.ssl.keystore.key", own.getPrivateKeyPEM());
+    side.put("picsou.ssl.keystore.certificate.chain", own.getCertificatePEM());
+    side.put("picsou.ssl.truststore.type", "PEM");
+    side.put("picsou.ssl.truststore.certificates", ca.getCertificatePEM());
+  }
+
+  private String findings() {
+    Side from = new Side("a", a);
+    Side to = new Side("b", b);
+    return new TlsCheck(
+            PairLink.withNewId(new Pair("pair", List.of(from, to), Map.of()), from, to, false))
+        .run()
+        .toString();
+  }
+
+  @Test
+  void warnsUntilBothSidesTrustEachOther() throws Exception {
+    X509Bundle ca = authority();
+    assertThat(findings()).startsWith("[ok: ").contains("not encrypted");
+    secure(a, new CertificateBuilder(), ca);
+    assertThat(findings()).doesNotContain("ok: ");
+    secure(b, new CertificateBuilder(), authority());
+    assertThat(findings()).contains("warning: a: ", "b does not accept");
+    secure(
+        b,
+        new CertificateBuilder().addExtendedKeyUsageClientAuth().addExtendedKeyUsageServerAuth(),
+        ca);
+    assertThat(findings()).contains("ok: a: ", "ok: b: ");
+  }
+
+  @Test
+  void warnsOfCertificatesForOneDirection() throws Exception {
+    X509Bundle ca = authority();
+    secure(a, new CertificateBuilder().addExtendedKeyUsageClientAuth(), ca);
+    secure(b, new CertificateBuilder().addExtendedKeyUsageServerAuth(), ca);
+
+    assertThat(findings())
+        .contains(
+            "warning: a: the link certificate does not allow server",
+            "warning: b: the link certificate does not allow client");
+  }
+
+  @Test
+  void storesThatOnlyTheWorkersHaveAreUnknown() {
+    a.putAll(Map.of("picsou.tls.cert", "missing.pem", "picsou.tls.key", "missing.pem"));
+    b.put("picsou.ssl.keystore.location", "${vault:link:store}");
+
+    assertThat(findings()).contains("unknown: a: ", "unknown: b: ");
+  }
+}
