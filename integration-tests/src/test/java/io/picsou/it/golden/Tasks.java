@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.picsou.cli.Picsou;
 import io.picsou.connect.sink.EtcdSinkTask;
-import io.picsou.it.TaskContexts;
+import io.picsou.it.fixtures.TaskContexts;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import java.io.IOException;

@@ -4,7 +4,7 @@ import com.google.common.util.concurrent.Futures;
 import io.etcd.jetcd.api.PutRequest;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
-import io.picsou.it.RepeatedAction;
+import io.picsou.it.fixtures.RepeatedAction;
 import io.picsou.rsm.etcd.EtcdClient;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;

@@ -1,7 +1,7 @@
 package io.picsou.it.life;
 
 import com.google.common.io.Closer;
-import io.picsou.it.TestFiles;
+import io.picsou.it.fixtures.TestFiles;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.picsou.it.life;
 
-import io.picsou.it.TestFiles;
+import io.picsou.it.fixtures.TestFiles;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;

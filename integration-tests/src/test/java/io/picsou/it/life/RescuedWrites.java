@@ -2,7 +2,7 @@ package io.picsou.it.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.it.RescueFiles;
+import io.picsou.it.fixtures.RescueFiles;
 import io.picsou.rsm.etcd.internal.failover.RescueFile;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,9 +1,9 @@
 package io.picsou.it.life;
 
 import com.google.common.collect.Sets;
-import io.picsou.it.KafkaJvm;
-import io.picsou.it.KafkaProcess;
-import io.picsou.it.TestFiles;
+import io.picsou.it.fixtures.KafkaJvm;
+import io.picsou.it.fixtures.KafkaProcess;
+import io.picsou.it.fixtures.TestFiles;
 import io.picsou.pair.internal.rest.ConnectClient;
 import io.picsou.pair.internal.rest.ConnectClient.Request;
 import io.picsou.pair.internal.rest.RegisteredConnector;

@@ -3,7 +3,7 @@ package io.picsou.it.life;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
-import io.picsou.it.RepeatedAction;
+import io.picsou.it.fixtures.RepeatedAction;
 import io.picsou.testkit.Unchecked;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;

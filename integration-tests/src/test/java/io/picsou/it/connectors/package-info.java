@@ -1,0 +1,2 @@
+/** Tests connectors that are registered directly, without a pair file. */
+package io.picsou.it.connectors;

@@ -1,0 +1,2 @@
+/** Follows the failover runbook in containers, and misuses its commands in random rounds. */
+package io.picsou.it.failover;

@@ -1,0 +1,195 @@
+package io.picsou.it.pair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.picsou.cli.Picsou;
+import io.picsou.it.fixtures.KafkaJvm;
+import io.picsou.it.fixtures.TestFiles;
+import io.picsou.it.pair.LockedDownSide.Policy;
+import io.picsou.rsm.etcd.EtcdClient;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.apache.kafka.common.errors.GroupNotEmptyException;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Operates a pair under the restrictions of docs/connect-clusters.md, with exactly the permissions
+ * of docs/guides/security.md.
+ */
+@Tag("slow")
+class LockedDownClusterIT {
+  private static final Path WORK = TestFiles.workDirectory(LockedDownClusterIT.class);
+
+  private final Map<String, String> expected = new TreeMap<>();
+  private Path pair;
+  private List<String> settings;
+
+  @ParameterizedTest
+  @CsvSource({
+    "oldest, NO_OVERRIDES",
+    "oldest, OWN_LOGIN",
+    "newest, NO_OVERRIDES",
+    "newest, OWN_LOGIN"
+  })
+  void replicatesAndFailsOver(String version, Policy policy) throws Exception {
+    Path work = WORK.resolve(version + "-" + policy);
+    Path libs = version.equals("oldest") ? TestFiles.kafkaLibs() : TestFiles.newestKafkaLibs();
+    Path plugins = work.resolve("plugins");
+    TestFiles.unpack(TestFiles.sourceArchive(), plugins);
+    TestFiles.unpack(TestFiles.sinkArchive(), plugins);
+    try (SecuredKafka kafka =
+            new SecuredKafka(work.resolve("kafka"), new KafkaJvm(libs, List.of()));
+        LockedDownSide a = new LockedDownSide("a", work, kafka, policy);
+        LockedDownSide b = new LockedDownSide("b", work, kafka, policy)) {
+      a.start(plugins, libs);
+      b.start(plugins, libs);
+      a.awaitWorker();
+      b.awaitWorker();
+      pair = work.resolve("pair.properties");
+      settings = Stream.concat(a.settings().stream(), b.settings().stream()).toList();
+      try (EtcdClient atA = a.client();
+          EtcdClient atB = b.client()) {
+        put(atA, "old", "1");
+        if (policy == Policy.NO_OVERRIDES) {
+          assertCheckReportsMisconfiguration(a, b, atB);
+          moveClients(kafka, atA, atB);
+          assertThat(Files.readString(b.log()).contains("is of another link"))
+              .as("skipped")
+              .isTrue();
+        } else {
+          changeAndFailOver(atA, atB);
+        }
+      }
+      for (LockedDownSide side : List.of(a, b)) {
+        assertThat(Files.readString(side.log()).contains("pa$$word"))
+            .as("password in log")
+            .isFalse();
+        assertThat(side.refusedRequests()).isEmpty();
+      }
+    }
+  }
+
+  private void assertCheckReportsMisconfiguration(
+      LockedDownSide a, LockedDownSide b, EtcdClient atB) throws Exception {
+    long revision = atB.revision();
+    writePairFile();
+    assertThat(connect(1, "start", "a", "b"))
+        .contains("topic picsou-a-sent does not exist", "topic picsou-b-received does not exist");
+    a.createTopics();
+    b.createTopics();
+
+    writePairFile(
+        "a.workers.password=wrong", "b.etcd.user=reader", "b.command.etcd.password=reader");
+    assertThat(connect(1, "check", "a")).contains("Check the REST user", "permission denied");
+    writePairFile("b.etcd.password=${absent:key}", "a.producer.override.linger.ms=1");
+    assertThat(connect(1, "check", "a"))
+        .contains("config.providers", "producer.override.linger.ms");
+
+    writePairFile();
+    assertThat(connect(0, "check"))
+        .contains("the workers' own compression", "consumer.isolation.level=read_committed")
+        .contains("ok: b: topic picsou-b-sent is suitable")
+        .doesNotContain("error:", "unknown:");
+    assertThat(atB.revision()).as("a check changes nothing").isEqualTo(revision);
+  }
+
+  /**
+   * Fails over twice, so that the third link reuses topics that contain records of the first link.
+   */
+  private void moveClients(SecuredKafka kafka, EtcdClient atA, EtcdClient atB) {
+    connect(0, "start", "a", "b");
+    put(atA, "moved", "a");
+    awaitCopy(atB);
+
+    connect(0, "failover", "b");
+    put(atB, "moved", "b");
+    atB.delete("app/old");
+    expected.remove("app/old");
+    awaitCopy(atA);
+
+    // The first sink may have committed all of its records, which would leave none to skip.
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .ignoreExceptionsMatching(e -> e.getCause() instanceof GroupNotEmptyException)
+        .untilAsserted(() -> kafka.deleteGroup("connect-a-to-b-etcd-sink"));
+    connect(0, "failover", "a");
+    put(atA, "new", "1");
+    awaitCopy(atB);
+    connect(0, "stop");
+    awaitCopy(atA);
+  }
+
+  /** Uses the remaining requests and stored keys: a change in place, a handover and a drain. */
+  private void changeAndFailOver(EtcdClient atA, EtcdClient atB) throws IOException {
+    writePairFile();
+    assertThat(connect(0, "start", "a", "b"))
+        .contains("changed the consumer's login")
+        .doesNotContain("cannot be checked");
+    writePairFile("poll.max.records=5000");
+    assertThat(connect(0, "start", "a", "b"))
+        .contains("changed the settings")
+        .doesNotContain("cannot be checked");
+    writePairFile("topic.creation.default.retention.ms=-1");
+    assertThat(connect(0, "start", "a", "b")).contains("Handing the link over");
+    assertThat(connect(0, "failover", "b")).doesNotContain("changed the consumer's login");
+    put(atB, "moved", "b");
+    awaitCopy(atA);
+    connect(0, "status", "--max-age-seconds=0");
+    connect(0, "verify");
+    assertThat(connect(0, "failover", "a", "--lost")).contains("has applied everything");
+    put(atA, "moved", "a");
+    awaitCopy(atB);
+    connect(0, "stop", "--remove");
+  }
+
+  private void put(EtcdClient cluster, String key, String value) {
+    cluster.put("app/" + key, value);
+    expected.put("app/" + key, value);
+  }
+
+  private void awaitCopy(EtcdClient cluster) {
+    await()
+        .atMost(Duration.ofMinutes(2))
+        .untilAsserted(
+            () -> {
+              Map<String, String> content = new TreeMap<>(cluster.content());
+              content.keySet().removeIf(key -> key.startsWith("picsou/"));
+              assertThat(content).isEqualTo(expected);
+            });
+  }
+
+  /** Writes the pair file. Each change replaces the line with the same key. */
+  private void writePairFile(String... changes) throws IOException {
+    Map<String, String> lines = new TreeMap<>();
+    Stream.concat(settings.stream(), Stream.of(changes))
+        .forEach(line -> lines.put(line.substring(0, line.indexOf('=')), line));
+    Files.write(pair, lines.values());
+  }
+
+  private String connect(int exitCode, String command, String... more) {
+    List<String> arguments = new ArrayList<>(List.of("connect", command, pair.toString()));
+    arguments.addAll(List.of(more));
+    StringWriter output = new StringWriter();
+    PrintWriter writer = new PrintWriter(output, true);
+    int actual =
+        Picsou.commandLine()
+            .setOut(writer)
+            .setErr(writer)
+            .execute(arguments.toArray(String[]::new));
+    assertThat(actual).as("%s%n%s", arguments, output).isEqualTo(exitCode);
+    assertThat(output.toString()).doesNotContain("pa$$word");
+    return output.toString();
+  }
+}

@@ -1,0 +1,2 @@
+/** Runs the files of a release as users receive them. */
+package io.picsou.it.release;

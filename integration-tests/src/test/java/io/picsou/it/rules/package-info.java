@@ -1,0 +1,2 @@
+/** Checks the architecture, the public API and the conventions of the tests. */
+package io.picsou.it.rules;

@@ -1,0 +1,176 @@
+package io.picsou.it.upgrade;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.picsou.cli.PicsouProcess;
+import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.Frame;
+import io.picsou.it.fixtures.TestFiles;
+import io.picsou.local.LocalPorts;
+import io.picsou.rsm.file.FileLogAppender;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A link of {@code picsou run} processes, with the {@link PreviousRelease} and the current one on
+ * both sides. The replicas a0 to a2 send, and b0 to b2 receive.
+ */
+@Tag("slow")
+@Tag("ci")
+class LinkUpgradeIT {
+  private static final Path WORK = TestFiles.workDirectory(LinkUpgradeIT.class);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+  private static final int REPLICAS = 3;
+  private static final int ENTRIES_PER_STEP = 500;
+  private static final List<Integer> SIZES = List.of(50, 50, 50, 200, 1_800, 1_800, 9_000, 100_000);
+
+  private final List<Integer> ports = LocalPorts.next(REPLICAS);
+  private final Map<String, PicsouProcess> running = new TreeMap<>();
+  private final Random random = new Random(1);
+  private long sequence;
+
+  @AfterEach
+  void endProcesses() {
+    running.values().forEach(PicsouProcess::close);
+  }
+
+  @Test
+  void mixedReleasesDeliverIdenticalLogsThroughCrashesAndARollingUpgrade() throws Exception {
+    PreviousRelease previous = PreviousRelease.get(WORK);
+    List<String> old = List.of("b0", "a0", "b2", "a2");
+    append();
+    for (String replica : old) {
+      running.put(replica, previous.start(WORK, command(replica)));
+    }
+    for (String replica : List.of("b1", "a1")) {
+      running.put(replica, PicsouProcess.start(WORK, command(replica)));
+    }
+    awaitIdenticalLogs("mixed releases");
+
+    // Each side keeps one replica of each release, so every quorum needs both.
+    List<String> crashed = List.of("a0", "b2");
+    for (String replica : crashed) {
+      running.get(replica).close();
+      running.remove(replica).awaitEnd(TIMEOUT);
+    }
+    append();
+    awaitIdenticalLogs("a sender and a receiver are down");
+    for (String replica : crashed) {
+      running.put(replica, previous.start(WORK, command(replica)));
+    }
+    awaitIdenticalLogs("both have returned");
+
+    for (String replica : old) {
+      append();
+      running.get(replica).stop();
+      running.put(replica, PicsouProcess.start(WORK, command(replica)));
+      awaitIdenticalLogs(replica + " is upgraded");
+    }
+    append();
+    awaitIdenticalLogs("all are upgraded");
+
+    // A task can move back to an old worker during an upgrade.
+    for (String replica : List.of("a1", "b1")) {
+      running.get(replica).stop();
+      running.put(replica, previous.start(WORK, command(replica)));
+    }
+    append();
+    awaitIdenticalLogs("the previous release resumes from the current one's offsets");
+  }
+
+  private void append() {
+    List<Entry> entries = new ArrayList<>();
+    for (int i = 0; i < ENTRIES_PER_STEP; i++) {
+      entries.add(Entry.of(++sequence, compressible(SIZES.get(random.nextInt(SIZES.size())))));
+    }
+    for (int i = 0; i < REPLICAS; i++) {
+      try (FileLogAppender appender = FileLogAppender.open(log("a" + i))) {
+        appender.append(Frame.of(entries));
+        appender.force();
+      }
+    }
+  }
+
+  private byte[] compressible(int bytes) {
+    StringBuilder text = new StringBuilder();
+    while (text.length() < bytes) {
+      text.append("status=Running pod=").append(random.nextInt(1_000)).append(' ');
+    }
+    return text.substring(0, bytes).getBytes(UTF_8);
+  }
+
+  /** Also waits for each sender's commit, because the link would hide one that does not work. */
+  private void awaitIdenticalLogs(String step) throws IOException {
+    Path source = log("a0");
+    for (Map.Entry<String, PicsouProcess> each : running.entrySet()) {
+      String replica = each.getKey();
+      String what = step + ": " + replica + " has committed entry " + sequence;
+      each.getValue().awaitThat(what, TIMEOUT, () -> hasCommittedAll(replica));
+      assertThat(Files.mismatch(source, log(replica))).as(what).isEqualTo(-1L);
+    }
+  }
+
+  private boolean hasCommittedAll(String replica) throws IOException {
+    Path offsets = WORK.resolve(replica + ".offsets");
+    return Files.exists(offsets)
+        && new ObjectMapper()
+            .readTree(offsets.toFile())
+            .findValuesAsText("seq")
+            .contains(Long.toString(sequence));
+  }
+
+  private static Path log(String replica) {
+    return WORK.resolve(replica + ".log");
+  }
+
+  /** Writes the connectors of a replica, and returns the command that runs them. */
+  private List<String> command(String replica) throws IOException {
+    String receivers =
+        IntStream.range(0, REPLICAS)
+            .mapToObj(i -> i + "@127.0.0.1:" + ports.get(i))
+            .collect(joining(","));
+    List<String> link =
+        List.of(
+            "picsou.link.id=a-to-b",
+            "picsou.replica.id=" + replica.substring(1),
+            "picsou.sending.cluster=a",
+            "picsou.sending.replicas=0,1,2",
+            "picsou.receiving.cluster=b",
+            "picsou.receiving.replicas=" + receivers);
+    String file = "file.path=" + replica + ".log";
+    List<String> command =
+        new ArrayList<>(List.of("run", "--until-failure", "--offsets=" + replica + ".offsets"));
+    if (replica.startsWith("a")) {
+      command.add(connector(replica, "source.FileSource", List.of(file, "rsm.id=a")));
+      command.add(connector(replica, "sink.PicsouSink", link));
+    } else {
+      command.add(connector(replica, "source.PicsouSource", link));
+      command.add(connector(replica, "sink.FileSink", List.of(file)));
+    }
+    return command;
+  }
+
+  private static String connector(String replica, String type, List<String> settings)
+      throws IOException {
+    String name = replica + "-" + type;
+    List<String> lines = new ArrayList<>(settings);
+    lines.add("name=" + name);
+    lines.add("connector.class=io.picsou.connect." + type + "Connector");
+    lines.add(type.startsWith("source") ? "topic=log" : "topics=log");
+    return Files.write(WORK.resolve(name + ".properties"), lines).getFileName().toString();
+  }
+}

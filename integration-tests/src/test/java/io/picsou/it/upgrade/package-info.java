@@ -1,0 +1,2 @@
+/** Upgrades from the previous release, and links between both releases. */
+package io.picsou.it.upgrade;
