@@ -195,7 +195,7 @@ class FailoverTopologyIT {
     assertThat(picsou(0, "promote", b, "--source", a))
         .containsOnlyOnce("Stop all clients")
         .containsOnlyOnce("may write")
-        .containsSubsequence("Fenced", "Fenced", "compacted", "compacted", "Clients may write to");
+        .containsSubsequence("Fenced", "Fenced", "Compacted", "Compacted", "Clients may write to");
     assertThat(picsou(0, "promote", b, "--source", a)).containsOnlyOnce("may write");
   }
 
@@ -324,7 +324,7 @@ class FailoverTopologyIT {
     }
     clientB.put("/own/after", "1");
     assertThat(picsou(0, "promote", "--lost", b))
-        .contains("wrote 2 keys again", "own keys: 3", "verified: 2 keys");
+        .contains("Wrote 2 keys again", "nor verifies 3 keys", "Verified 2 keys");
     assertThat(clientB.content("/own/").keySet())
         .hasSize(3)
         .allMatch(key -> clientB.get(key).getVersion() == 1);

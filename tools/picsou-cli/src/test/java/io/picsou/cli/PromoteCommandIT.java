@@ -303,7 +303,7 @@ class PromoteCommandIT {
   @Test
   void aSwitchFailsIfTheOldPrimaryAcceptsAWriteDuringThePromotion() {
     mirror(0, a, b);
-    Consumer<String> lateWrite = when("compacted at", () -> clientA.put(PREFIX + "late", "1"));
+    Consumer<String> lateWrite = when("Compacted", () -> clientA.put(PREFIX + "late", "1"));
     assertThat(picsou(lateWrite, 1, "promote", b, "--source", a)).contains("late", "--replace");
   }
 
@@ -378,7 +378,7 @@ class PromoteCommandIT {
           second.completeAsync(() -> picsou(listener, 0, "promote", "--lost", b));
           CompletableFuture.anyOf(waits, second).join();
         };
-    assertThat(picsou(when("raising the revision from", others), 0, "promote", "--lost", b))
+    assertThat(picsou(when("  raising the revision from", others), 0, "promote", "--lost", b))
         .contains("primary in epoch 1");
     assertThat(second.join()).contains("Waiting", "the primary already");
     assertLeasedKeysAreRestored();
@@ -386,7 +386,7 @@ class PromoteCommandIT {
 
   @Tag("slow")
   @ParameterizedTest
-  @ValueSource(strings = {"raising the revision from", "leases:"})
+  @ValueSource(strings = {"  raising the revision from", "Restored "})
   void aPausedOwnerChangesNothingAfterAnotherHasTakenOver(String pausedAt) {
     mirrorLeasedKeys(300);
     AtomicLong written = new AtomicLong();
@@ -462,8 +462,7 @@ class PromoteCommandIT {
             picsou(0, "promote", "--lost", c, "--dry-run", "--skip", "order");
           });
       assertThat(client.revision()).isEqualTo(revision);
-      assertThat(picsou(0, "promote", "--lost", c, "--skip", "order"))
-          .contains("verified: 42 keys");
+      assertThat(picsou(0, "promote", "--lost", c, "--skip", "order")).contains("Verified 42 keys");
       assertThat(client.content(PREFIX)).isEqualTo(clientA.content(PREFIX));
     }
   }

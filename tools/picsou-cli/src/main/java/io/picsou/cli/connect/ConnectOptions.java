@@ -2,6 +2,7 @@ package io.picsou.cli.connect;
 
 import io.picsou.cli.failover.Confirmation;
 import io.picsou.cli.process.RestLogin;
+import io.picsou.cli.process.Terminal;
 import io.picsou.pair.internal.control.PairSession;
 import io.picsou.pair.internal.model.Pair;
 import io.picsou.pair.internal.model.Side;
@@ -28,7 +29,7 @@ final class ConnectOptions {
 
   /** Prints the first line of a command, and returns its output. */
   ProgressOutput begin() {
-    ProgressOutput out = ProgressOutput.start(spec.commandLine().getOut());
+    ProgressOutput out = ProgressOutput.start(spec.commandLine().getOut(), Terminal.canRedraw());
     out.say("Contacting both sides.");
     return out;
   }

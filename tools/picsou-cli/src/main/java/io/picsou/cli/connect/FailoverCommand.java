@@ -65,6 +65,9 @@ final class FailoverCommand implements Callable<Integer> {
   @Mixin private RescueOptions rescue;
   @Mixin private ConnectOptions options;
 
+  /** Whether this command has made a planned promotion. An earlier one may have had --lost. */
+  private boolean hasSwitched;
+
   @Override
   public Integer call() throws InterruptedException {
     try (ProgressOutput out = options.begin()) {
@@ -99,6 +102,7 @@ final class FailoverCommand implements Callable<Integer> {
       boolean repeated = false;
       if (!rescue.dryRun()) {
         repeated = promotions.run(promotion).isEmpty();
+        hasSwitched = !lost && !repeated;
       } else if (promotions.dryRun(promotion)) {
         session.say("Would then make %s a standby of %s.".formatted(old.name(), to));
         return;
@@ -136,6 +140,11 @@ final class FailoverCommand implements Callable<Integer> {
       executor.dryRun(request);
     } else {
       executor.run(request);
+      if (hasSwitched) {
+        session.say(
+            "The switch is complete, and no write to %s was lost.".formatted(reverse.to().name()));
+      }
+      executor.recommendBump();
     }
   }
 
@@ -154,7 +163,7 @@ final class FailoverCommand implements Callable<Integer> {
         if (Time.SYSTEM.now().compareTo(deadline) > 0) {
           throw RsmException.fatal(noCopyYet(reverse, e));
         }
-        out.say("Waiting for %s: %s".formatted(reverse.to().name(), e.getMessage()));
+        out.say("  waiting for %s: %s".formatted(reverse.to().name(), e.getMessage()));
         Time.SYSTEM.sleep(RETRY_BACKOFF);
       }
     }
@@ -179,7 +188,9 @@ final class FailoverCommand implements Callable<Integer> {
   }
 
   private String noCopyYet(PairLink reverse, RsmException cause) {
-    return "%s has no copy yet: %s%nRepeat this command when %s is back."
-        .formatted(to, cause.getMessage(), reverse.to().name());
+    return ("%s has no copy yet, because %s cannot become its standby: %s.%nKeep clients away from %2$s."
+            + " Repeat this command when %2$s is back, which saves any writes that %1$s lacks to a file,"
+            + " and makes %2$s the standby.")
+        .formatted(to, reverse.to().name(), cause.getMessage().replaceFirst("\\.$", ""));
   }
 }

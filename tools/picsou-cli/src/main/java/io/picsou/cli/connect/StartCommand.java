@@ -71,6 +71,7 @@ final class StartCommand implements Callable<Integer> {
         executor.dryRun(request);
       } else {
         executor.run(request);
+        executor.recommendBump();
       }
     }
     return ExitCode.OK;

@@ -1,6 +1,7 @@
 package io.picsou.cli.failover;
 
 import com.google.protobuf.ByteString;
+import io.picsou.cli.process.Terminal;
 import io.picsou.pair.internal.progress.ProgressOutput;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
@@ -124,7 +125,8 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
     EtcdLogin login = !planned && !targetLogin.isGiven() ? sourceLogin : targetLogin;
     MirrorEnd to = connect(login, "STANDBY", standby);
     MirrorEnd from = planned ? connect(sourceLogin, "--source", mode.source) : null;
-    try (ProgressOutput output = ProgressOutput.start(spec.commandLine().getOut());
+    try (ProgressOutput output =
+            ProgressOutput.start(spec.commandLine().getOut(), Terminal.canRedraw());
         KvClient target = new KvClient(to.config(), ETCD_TIMEOUT);
         KvClient source = planned ? new KvClient(from.config(), ETCD_TIMEOUT) : null) {
       out = output;
@@ -182,6 +184,13 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
       for (Executor each : promoted) {
         each.check(request);
       }
+    }
+    if (!promoted.isEmpty()) {
+      if (request instanceof Request.Switch) {
+        say("The switch is complete, and no write to %s was lost.".formatted(mode.source));
+      }
+      say(
+          "Next, move the clients, and make the old primary a standby, as docs/failover.md describes.");
     }
   }
 

@@ -19,4 +19,9 @@ public final class Terminal {
   public static Console console() {
     return isAttached() ? System.console() : null;
   }
+
+  /** Returns true if standard output is a terminal on which a line can be replaced. */
+  public static boolean canRedraw() {
+    return console() != null && !System.getenv().getOrDefault("TERM", "dumb").equals("dumb");
+  }
 }

@@ -83,9 +83,9 @@ class FailoverCommandIT {
     assertThat(operator.connect(0, "start", "a", "b")).contains("started", "b has all");
 
     assertThat(operator.connect(1, "start", "b", "a")).contains("picsou connect failover");
-    assertThat(operator.connect(0, "failover", "b")).contains("verified: ", "a has all");
+    assertThat(operator.connect(0, "failover", "b")).contains("Verified ", "a has all");
     assertThat(operator.connect(0, "failover", "a", "--skip=verification"))
-        .doesNotContain("verified: ")
+        .doesNotContain("Verified ")
         .contains("b has all");
     assertThat(operator.connect(0, "failover", "a")).as("again").contains("b has all");
     clients.assertNothingIsLostOrOld(a, b);

@@ -144,7 +144,7 @@ class PlannedSwitchIT {
   void aLogThatTakesTheNameDuringThePromotionKeepsIt() {
     operator.listen(
         line -> {
-          if (line.contains("keys restored")) {
+          if (line.contains("Restored ")) {
             atB.put("picsou/applied/sources/b", "v1");
           }
         });
@@ -244,7 +244,7 @@ class PlannedSwitchIT {
 
   @Test
   void aDeletionDuringThePromotionFailsItsVerification() {
-    deleteAt("keys restored", atB);
+    deleteAt("Restored ", atB);
     assertThat(operator.connect(1, "failover", "b", "--skip=revision,rewrite"))
         .contains("the keys have changed since the fence");
   }

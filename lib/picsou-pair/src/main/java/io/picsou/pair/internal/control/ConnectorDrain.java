@@ -56,7 +56,7 @@ record ConnectorDrain(
     }
     if (!found.containsKey(PICSOU_SINK)) {
       workers.say(
-          "The topic at %s is skipped, because its workers do not answer or have no sender."
+          "Any writes that are still in Kafka at %s are left behind, because no connector there can be asked to send them."
               .formatted(link.from().name()));
       return startsSink;
     }

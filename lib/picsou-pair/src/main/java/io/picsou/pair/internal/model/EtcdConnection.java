@@ -8,9 +8,11 @@ import io.picsou.pair.internal.progress.ProgressOutput;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.failover.Probes;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -73,7 +75,7 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
             return "";
           }
           if (e.getCause() != null) {
-            lastFailure = e.getCause().getMessage();
+            lastFailure = EtcdErrors.reason(e);
           }
         }
       }
@@ -123,7 +125,7 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
   public KvClient client() throws InterruptedException {
     config();
     if (outage != null) {
-      throw new RsmException("etcd %s: %s".formatted(this, outage), true, null);
+      throw new RsmException("etcd %s: %s".formatted(this, outage), true, new IOException(outage));
     }
     return client;
   }

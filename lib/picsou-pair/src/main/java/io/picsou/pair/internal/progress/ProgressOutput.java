@@ -1,5 +1,6 @@
 package io.picsou.pair.internal.progress;
 
+import io.picsou.rsm.etcd.internal.failover.Operator;
 import io.picsou.rsm.etcd.internal.scan.ProgressListener;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -10,22 +11,32 @@ import java.util.TimerTask;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
-/** Prints the lines of a command, and fills each pause with what it is waiting for. Thread-safe. */
+/**
+ * Prints the lines of a command, and its progress. On a terminal, the progress is one line that
+ * updates. Elsewhere it fills the pauses. Thread-safe.
+ */
 public final class ProgressOutput implements ProgressListener, AutoCloseable {
-  /** With the timer's period, this keeps each pause below five seconds. */
+  /** With the timer's period, this reports a change within five seconds. */
   private static final Duration MAX_SILENCE = Duration.ofSeconds(4);
 
+  private static final Duration REPEAT_INTERVAL = Duration.ofSeconds(30);
+  private static final Duration REDRAW_DELAY = Duration.ofSeconds(1);
+  private static final String INDENT = "  ";
   private static final long TIMER_MILLIS = 200;
 
   private final Consumer<String> out;
   private final Time time;
   private final Duration startedAt;
 
+  /** This is null unless the output is a terminal. */
+  private final StatusLine statusLine;
+
   /** The newest subject is the most specific one, and comes last. */
   private final List<Waiting> subjects = new ArrayList<>();
 
   private Timer timer;
-  private String step = "check the clusters";
+  private String step = Operator.CHECKING;
+  private String lastReport = "";
   private Duration printedAt;
   private boolean isMuted;
 
@@ -53,6 +64,11 @@ public final class ProgressOutput implements ProgressListener, AutoCloseable {
 
   /** Creates an output that fills no pause unless {@link #tick} is called. */
   public ProgressOutput(Consumer<String> out, Time time) {
+    this(out, null, time);
+  }
+
+  ProgressOutput(Consumer<String> out, StatusLine statusLine, Time time) {
+    this.statusLine = statusLine;
     this.out = out;
     this.time = time;
     this.startedAt = time.now();
@@ -66,12 +82,18 @@ public final class ProgressOutput implements ProgressListener, AutoCloseable {
 
   /** Returns an output that fills pauses until it is closed. */
   public static ProgressOutput start(PrintWriter writer) {
+    return start(writer, /* isTerminal= */ false);
+  }
+
+  /** On a terminal, nothing else may print until the output is closed. */
+  public static ProgressOutput start(PrintWriter writer, boolean isTerminal) {
     ProgressOutput output =
         new ProgressOutput(
             line -> {
               writer.println(line);
               writer.flush();
             },
+            isTerminal ? new StatusLine(writer) : null,
             Time.SYSTEM);
     output.timer = new Timer("picsou-progress", /* isDaemon= */ true);
     output.timer.schedule(
@@ -86,13 +108,25 @@ public final class ProgressOutput implements ProgressListener, AutoCloseable {
     return output;
   }
 
-  /** Prints one line. */
+  /** Prints one line. An indented one is a detail, which a terminal shows only for a moment. */
   public synchronized void say(String line) {
-    out.accept(line);
+    if (statusLine != null && line.startsWith(INDENT)) {
+      statusLine.show(line);
+    } else {
+      eraseStatus();
+      out.accept(line);
+    }
     printedAt = time.now();
+    lastReport = "";
   }
 
-  /** Names the work that follows, as an infinitive without "to". */
+  private void eraseStatus() {
+    if (statusLine != null) {
+      statusLine.show("");
+    }
+  }
+
+  /** Names the work that follows, with a phrase such as "checking the clusters". */
   public synchronized void beginStep(String next) {
     step = next;
     activity = null;
@@ -122,18 +156,27 @@ public final class ProgressOutput implements ProgressListener, AutoCloseable {
   }
 
   private synchronized void setMuted(boolean muted) {
+    eraseStatus();
     isMuted = muted;
     printedAt = time.now();
   }
 
   synchronized void tick() {
-    if (!isMuted && time.now().minus(printedAt).compareTo(MAX_SILENCE) >= 0) {
-      String text = activity == null ? "current step: " + step : activity + ": " + percent + "%";
-      for (Waiting each : subjects) {
-        text = each.subject == null ? text : "waiting for " + each.subject;
-      }
-      say("  [%d s] %s".formatted(time.now().minus(startedAt).toSeconds(), text));
+    String report = activity == null ? step : activity + ": " + percent + "%";
+    for (Waiting each : subjects) {
+      report = each.subject == null ? report : "waiting for " + each.subject;
     }
+    if (!isMuted && time.now().minus(printedAt).compareTo(pauseBefore(report)) >= 0) {
+      say(INDENT + "[%d s] %s".formatted(time.now().minus(startedAt).toSeconds(), report));
+      lastReport = report;
+    }
+  }
+
+  private Duration pauseBefore(String report) {
+    if (statusLine != null) {
+      return REDRAW_DELAY;
+    }
+    return report.equals(lastReport) ? REPEAT_INTERVAL : MAX_SILENCE;
   }
 
   @Override

@@ -2,6 +2,8 @@ package io.picsou.pair.internal.progress;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.PrintWriter;
+import java.io.StringWriter;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,7 +23,7 @@ class ProgressOutputTest {
 
   @Test
   void fillsEachPauseWithTheInnermostWait() {
-    out.beginStep("drain");
+    out.beginStep("draining");
     pass(3);
     out.say("a line");
     try (ProgressOutput.Waiting outer = out.beginWait()) {
@@ -39,18 +41,17 @@ class ProgressOutputTest {
             "a line",
             "  [7 s] waiting for a worker",
             "  [11 s] waiting for the sink",
-            "  [15 s] current step: drain");
+            "  [15 s] draining");
   }
 
   @Test
   void showsThePercentageUntilTheActivityEnds() {
-    out.beginStep("promote");
+    out.beginStep("promoting");
     out.onProgress("restoring leases", 1, 3);
     pass(4);
     out.onProgress("restoring leases", 3, 3);
     pass(4);
-    assertThat(lines)
-        .containsExactly("  [4 s] restoring leases: 33%", "  [8 s] current step: promote");
+    assertThat(lines).containsExactly("  [4 s] restoring leases: 33%", "  [8 s] promoting");
   }
 
   @Test
@@ -66,5 +67,34 @@ class ProgressOutputTest {
     pass(10);
 
     assertThat(lines).isEmpty();
+  }
+
+  @Test
+  void repeatsTheSameReportRarely() {
+    out.beginStep("copying");
+    pass(40);
+    assertThat(lines).containsExactly("  [4 s] copying", "  [34 s] copying");
+  }
+
+  @Test
+  void aTerminalKeepsOnlyTheSentences() {
+    StringWriter written = new StringWriter();
+    PrintWriter writer = new PrintWriter(written);
+    try (ProgressOutput terminal =
+        new ProgressOutput(line -> writer.print(line + "\n"), new StatusLine(writer), time)) {
+      terminal.say("First.");
+      terminal.say("  a detail");
+      terminal.beginStep("copying");
+      time.sleep(Duration.ofSeconds(1));
+      terminal.tick();
+      assertThat(screen(written)).isEqualTo("First.\n  [1 s] copying");
+      terminal.say("Second.");
+      terminal.say("  a detail");
+    }
+    assertThat(screen(written)).isEqualTo("First.\nSecond.\n");
+  }
+
+  private static String screen(StringWriter written) {
+    return written.toString().replaceAll("[^\n]*\r\033\\[K|\033\\[\\?7[lh]", "");
   }
 }

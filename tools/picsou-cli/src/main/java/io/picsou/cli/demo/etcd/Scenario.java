@@ -46,11 +46,15 @@ final class Scenario {
     step(
         "Start the sites A and B. Each has %d etcd members, a Kafka broker and %<d Connect workers."
             .formatted(Site.REPLICAS));
+    out.accept(
+        "# Picsou's connectors run in those workers. They carry each etcd write through Kafka to the other site.");
     sandbox.start();
-    out.accept("$ . " + Shell.quote(sandbox.environment()) + "    # sets $A and $B");
+    out.accept(
+        "$ . " + Shell.quote(sandbox.environment()) + "    # sets $A and $B to the etcd endpoints");
     out.accept("# The output omits progress details, and warnings that one broker is too few.");
 
-    step("Make B the standby of A.");
+    step(
+        "Make B the standby of A. The file pair.properties describes the sites, and calls them a and b.");
     shell.show(put(Sandbox.PREFIX + "color", "blue"));
     shell.show(put(GREETING, "hello"));
     shell.show("picsou connect start pair.properties a b");
@@ -58,6 +62,8 @@ final class Scenario {
     Shell.Result status = retry(STATUS, result -> result.exitCode() == 0);
     out.accept("$ " + STATUS);
     status.orThrow().forEach(out);
+    out.accept(
+        "# B has every write that is older than that age, which a heartbeat renews every 5 s.");
   }
 
   void printNextSteps() throws IOException, InterruptedException {
@@ -91,6 +97,8 @@ final class Scenario {
     kill(sandbox.a.pids());
     sandbox.a.kill();
     sandbox.a.deleteData();
+    out.accept(
+        "# --lost promotes B to primary without waiting for A. The epoch counts such promotions.");
     long start = System.nanoTime();
     AtomicLong waited = new AtomicLong();
     shell.show(

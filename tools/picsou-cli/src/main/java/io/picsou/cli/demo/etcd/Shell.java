@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 final class Shell implements AutoCloseable {
   /** Matches progress details, and a warning that applies to every site with one broker. */
   private static final Pattern NOT_SHOWN =
-      Pattern.compile("  |raising the revision: |warning: \\w+: the replication factor ");
+      Pattern.compile("  |warning: \\w+: the replication factor ");
 
   private final Path environment;
   private final Consumer<String> out;

@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd.internal.client;
 
+import com.google.common.base.Throwables;
 import io.grpc.Status;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
@@ -234,13 +235,13 @@ public final class EtcdErrors {
         status.asException());
   }
 
-  /** Returns the advice for an error with a leading semicolon, or an empty string. */
   /** Returns whether this client has rejected a response because of its size. */
   static boolean isResponseTooLarge(Status status) {
     return status.getCode() == Status.Code.RESOURCE_EXHAUSTED
         && contains(status, "exceeds maximum size");
   }
 
+  /** Returns the advice for an error with a leading semicolon, or an empty string. */
   private static String advice(Status status) {
     return ADVICE.stream()
         .filter(advice -> contains(status, advice.words()))
@@ -249,9 +250,26 @@ public final class EtcdErrors {
         .orElse("");
   }
 
+  /** Returns in a few words why a request has failed, without the codes of gRPC. */
+  public static String reason(Throwable failure) {
+    Status status = Status.fromThrowable(failure);
+    if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+      return "no response";
+    }
+    if (contains(status, "connection refused")) {
+      return "connection refused";
+    }
+    String reason =
+        status.getCause() == null
+            ? status.getDescription()
+            : Throwables.getRootCause(failure).getMessage();
+    return reason == null ? text(status) : reason;
+  }
+
   public static String text(Status status) {
     StringBuilder text = new StringBuilder(status.getCode().toString());
-    if (status.getDescription() != null) {
+    // gRPC has this description for every network error, and only the cause names it.
+    if (status.getDescription() != null && !status.getDescription().equals("io exception")) {
       text.append(": ").append(status.getDescription());
     }
     for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {

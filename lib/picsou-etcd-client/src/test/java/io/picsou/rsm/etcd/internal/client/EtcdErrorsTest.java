@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.grpc.Status;
 import io.picsou.rsm.RsmException;
+import java.io.IOException;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -87,5 +89,18 @@ class EtcdErrorsTest {
   void knowsWhenANewLoginHelps(Status.Code code, String words, boolean helps) {
     Status status = code.toStatus().withDescription("etcdserver: " + words);
     assertThat(EtcdErrors.needsLogin(status)).isEqualTo(helps);
+  }
+
+  @Test
+  void theReasonOfAnOutageHasNoCode() {
+    Status network = Status.UNAVAILABLE.withDescription("io exception");
+    assertThat(
+            EtcdErrors.reason(network.withCause(new IOException("No route to host")).asException()))
+        .isEqualTo("No route to host");
+    assertThat(EtcdErrors.reason(Status.DEADLINE_EXCEEDED.asException())).isEqualTo("no response");
+    assertThat(
+            EtcdErrors.reason(
+                Status.UNAVAILABLE.withDescription("etcdserver: no leader").asException()))
+        .isEqualTo("etcdserver: no leader");
   }
 }

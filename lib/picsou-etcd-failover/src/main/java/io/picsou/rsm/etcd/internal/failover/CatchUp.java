@@ -111,12 +111,13 @@ final class CatchUp {
           replication.requireRunning();
           verifier.recordFloor();
           operator.say(
-              String.format(
-                  Locale.ROOT,
-                  "%s has all %,d keys of %s.",
-                  target.name(),
-                  result.keys(),
-                  source.name()));
+              "%s has all %s of %s, and follows it as its standby."
+                  .formatted(
+                      target.name(),
+                      result.keys() < 2
+                          ? "keys"
+                          : String.format(Locale.ROOT, "%,d keys", result.keys()),
+                      source.name()));
           return;
         }
         failIfCorrupt(result);
@@ -129,7 +130,7 @@ final class CatchUp {
         progress.reset();
       } else if (progress.exceeds(timeout)) {
         throw RsmException.fatal(
-            "%s has made no progress for %d s: %s. Check replication with picsou status, then repeat this command."
+            "%s has made no progress for %d s, and has %s. Check replication with picsou status, then repeat this command."
                 .formatted(
                     target.name(), timeout.toSeconds(), Explanations.checkpoint(checkpoint)));
       }
@@ -139,13 +140,13 @@ final class CatchUp {
         // Counting before the first entry would only delay the next report.
         Optional<CopyProgress> copied =
             checkpoint.isIncomplete() && position > 0 ? readProgress() : Optional.empty();
-        sayOfTarget(
+        operator.beginStep(
             copied
                 .map(each -> copy.describe(each, System.nanoTime()))
                 .orElse(
                     position == 0
                         ? "waiting for the tasks to start and deliver the first entry"
-                        : Explanations.checkpoint(checkpoint())));
+                        : target.name() + " has " + Explanations.checkpoint(checkpoint())));
       }
       Thread.sleep(checkpoint.isIncomplete() ? 2 * POLL_MILLIS : POLL_MILLIS);
     }
@@ -169,10 +170,6 @@ final class CatchUp {
     return progress;
   }
 
-  private void sayOfTarget(String text) {
-    operator.say("  %s: %s".formatted(target.name(), text));
-  }
-
   /** Waits for as long as a snapshot advances, because the last writes would queue up after it. */
   private void awaitSnapshot() throws InterruptedException {
     hurrySnapshot();
@@ -188,7 +185,7 @@ final class CatchUp {
       } else if (progress.exceeds(Comparators.min(SNAPSHOT_STALL, timeout))) {
         return;
       }
-      sayOfTarget(copy.describe(now.get(), System.nanoTime()));
+      operator.beginStep(copy.describe(now.get(), System.nanoTime()));
       Thread.sleep(copyReportInterval.toMillis());
     }
   }
@@ -219,6 +216,7 @@ final class CatchUp {
       return;
     }
     awaitSnapshot();
+    operator.beginStep(Explanations.READING_AHEAD);
     promotion.run();
     if (live.prepare()) {
       // This reads what has changed during the comparison.

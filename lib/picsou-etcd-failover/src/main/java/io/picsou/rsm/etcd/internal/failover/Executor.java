@@ -10,10 +10,10 @@ import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
 import io.picsou.rsm.etcd.internal.promotion.OwnershipLostException;
+import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Objects;
 
 /**
  * Fulfills requests: it observes two sites, asks the {@link Planner}, and runs the steps in an
@@ -22,8 +22,6 @@ import java.util.Objects;
 public final class Executor {
   /** How many times a request is planned while the clusters keep changing. */
   private static final int ATTEMPTS = 20;
-
-  private static final String CHECKING = "check the clusters";
 
   private final Context context;
   private final Observer observer;
@@ -102,6 +100,20 @@ public final class Executor {
     return runWhile(request, step -> true);
   }
 
+  /** Recommends a bump if the standby of the last {@link #run} needs one before a promotion. */
+  public void recommendBump() {
+    Observation observed = observer.last();
+    RevisionGap gap = new RevisionGap(observed.source().revision(), observed.target().revision());
+    if (!gap.isClosable()) {
+      context
+          .operator()
+          .say(
+              ("Next, bump the revision of %s by %d, as docs/install.md#bump-a-standby describes."
+                      + " Until then, watches would miss events after a failover to %1$s.")
+                  .formatted(target().name(), gap.bump()));
+    }
+  }
+
   /** Returns false if no step has run, or if another command has finished the promotion. */
   boolean runWhile(Request request, Gate gate) throws InterruptedException {
     for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
@@ -123,7 +135,7 @@ public final class Executor {
         if (!gate.admits(step)) {
           break;
         }
-        context.operator().beginStep(Objects.requireNonNullElse(explanations.step(step), CHECKING));
+        context.operator().beginStep(explanations.activity(step));
         if (attempt.run(step) == Outcome.STALE) {
           return Outcome.STALE;
         }
@@ -221,7 +233,7 @@ public final class Executor {
    * Observes the sites, compares their keys if the planner asks for that, and returns its steps.
    */
   private List<Step> plan(Request request, boolean drained) throws InterruptedException {
-    context.operator().beginStep(CHECKING);
+    context.operator().beginStep(Operator.CHECKING);
     Observation observed = observer.observe(request, drained);
     Plan plan = Planner.plan(observed, request);
     if (!plan.steps().isEmpty() && plan.steps().get(0) instanceof Step.ProveEquality prove) {

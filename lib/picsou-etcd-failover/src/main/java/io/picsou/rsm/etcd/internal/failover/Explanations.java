@@ -23,6 +23,8 @@ import java.util.Optional;
  * @param source the source, or null if the command does not name it
  */
 record Explanations(Site source, Site target, Operator operator) {
+  static final String READING_AHEAD = "reading the keys while clients still write";
+
   private String sourceName() {
     return source == null ? "the old primary" : source.name();
   }
@@ -323,20 +325,27 @@ record Explanations(Site source, Site target, Operator operator) {
   /** Describes the role, revision and checkpoint of a site, for a dry run. */
   static String state(Site site, ClusterState state) {
     if (!state.isReachable()) {
-      return site.name() + ": unreachable";
+      return site.name() + " is unreachable.";
     }
     String role =
-        state.role() == null ? "no role record" : state.role() + ", epoch " + state.epoch();
-    String text = "%s: %s, revision %d".formatted(site.name(), role, state.revision());
-    return state.checkpoint() == null ? text : text + "; " + checkpoint(state.checkpoint());
+        state.role() == null
+            ? "no role yet"
+            : "the role %s in epoch %d".formatted(state.role(), state.epoch());
+    String text =
+        "%s has %s, and is at revision %d.".formatted(site.name(), role, state.revision());
+    return state.checkpoint() == null
+        ? text
+        : "%s It has %s.".formatted(text, checkpoint(state.checkpoint()));
   }
 
+  /** Completes the words "the standby has". */
   static String checkpoint(Checkpoint checkpoint) {
     String position =
         checkpoint.revision() > 0
             ? "revision " + checkpoint.revision() + " of its source"
             : "entry " + checkpoint.position();
-    return (checkpoint.isIncomplete() ? "incomplete copy up to " : "replicated up to ") + position;
+    return (checkpoint.isIncomplete() ? "an incomplete copy up to " : "all writes up to ")
+        + position;
   }
 
   /**
@@ -382,5 +391,28 @@ record Explanations(Site source, Site target, Operator operator) {
       return "prepare %s for clients and record it as primary".formatted(targetName());
     }
     return null;
+  }
+
+  /** Describes a step while it runs, for {@link Operator#beginStep}. */
+  String activity(Step step) {
+    if (step instanceof Step.RemoveConnectors) {
+      return "removing the old connectors";
+    } else if (step instanceof Step.CreateConnectors || step instanceof Step.ResumeConnectors) {
+      return "starting the connectors";
+    } else if (step instanceof Step.Seed || step instanceof Step.Rejoin) {
+      return "making %s a standby".formatted(targetName());
+    } else if (step instanceof Step.AwaitCopy) {
+      return "waiting for %s to catch up with %s".formatted(targetName(), sourceName());
+    } else if (step instanceof Step.ReadAhead) {
+      return READING_AHEAD;
+    } else if (step instanceof Step.AwaitLastWrites) {
+      return "waiting for the clients of %s to stop, and for their last writes to reach %s"
+          .formatted(sourceName(), targetName());
+    } else if (step instanceof Step.Drain) {
+      return "applying the writes that are in transit to " + targetName();
+    } else if (step instanceof Step.FinishPromotion) {
+      return "preparing %s for clients".formatted(targetName());
+    }
+    return Operator.CHECKING;
   }
 }

@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.failover;
 
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.planner.Baseline;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Differences;
@@ -81,8 +82,8 @@ final class Observer {
       if (!e.retriable() && !lost) {
         throw e;
       }
-      String reason = (e.getCause() == null ? e : e.getCause()).getMessage();
-      outage = "etcd of %s does not answer (%s)".formatted(site.name(), reason);
+
+      outage = "etcd of %s does not answer (%s)".formatted(site.name(), EtcdErrors.reason(e));
       return false;
     }
   }

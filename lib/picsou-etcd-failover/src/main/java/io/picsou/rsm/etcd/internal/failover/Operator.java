@@ -13,13 +13,16 @@ import java.util.stream.Collectors;
  * builds the command lines that messages recommend.
  */
 public interface Operator extends ProgressListener {
-  /** Prints one line. */
+  /** The activity with which every command begins. */
+  String CHECKING = "checking the clusters";
+
+  /** Prints whole sentences, or an indented detail of the progress. */
   void say(String line);
 
   /**
    * Names the work that follows, in case that it takes long.
    *
-   * @param step an infinitive without "to", such as "check the clusters"
+   * @param step a phrase such as "checking the clusters"
    */
   default void beginStep(String step) {}
 

@@ -75,7 +75,9 @@ final class Promoter {
           record.withBranch(record.branch().at(revision, position)),
           List.of(Requests.notWrittenAfter(key, state.revision())),
           List.of(RoleStore.fenceOperation(key, record)))) {
-        operator.say("Fenced replication to %s.".formatted(target.name()));
+        operator.say(
+            "Fenced replication to %s, so that the old primary can no longer overwrite its keys."
+                .formatted(target.name()));
         return Outcome.DONE;
       }
     }
@@ -121,13 +123,14 @@ final class Promoter {
       return Outcome.STALE;
     }
     Standby standby = check.fencedStandby(request, promoting);
-    check.reportCopyAge(request, standby);
+
     try {
       check.promotion().prepareClients(standby, ownership, operator::say);
     } catch (OwnershipLostException e) {
       operator.say("This command no longer owns the promotion of %s.".formatted(target.name()));
       return Outcome.STALE;
     }
+    check.reportCopyAge(request, standby);
     try {
       Optional<ReverseLog> log = context.replication().reverseLog();
       if (log.isPresent()) {

@@ -142,10 +142,10 @@ public final class Promotions {
   }
 
   private void warnOfLoss(Executor range) {
-    String keys = ranges.size() > 1 ? ", " + range.target().scope() : "";
+    String keys = ranges.size() > 1 ? " for " + range.target().scope() : "";
     operator.say(
-        "%s%s: %s. Later writes to the old primary are missing."
-            .formatted(target.name(), keys, Explanations.checkpoint(range.checkpoint())));
+        "%s has %s%s. Any later writes will be missing."
+            .formatted(target.name(), Explanations.checkpoint(range.checkpoint()), keys));
   }
 
   private void announce(boolean promoted) throws InterruptedException {

@@ -1,5 +1,7 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
+import static io.picsou.rsm.etcd.internal.promotion.Plural.count;
+
 import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
@@ -32,14 +34,12 @@ import java.util.function.LongPredicate;
 public final class Promotion {
   /** The warning for a user who may not compact the standby. */
   public static final String MAY_NOT_COMPACT =
-      "this user may not compact the standby. After a promotion, and before clients connect, run"
+      "This user may not compact the standby. After a promotion, and before clients connect, run"
           + " `etcdctl compact REVISION` there as root, with the revision that the promotion prints."
-          + " Otherwise clients that resume a watch miss changes without an error";
+          + " Otherwise clients that resume a watch miss changes without an error.";
 
   /** How long one request may be retried. */
   static final Duration TIMEOUT = Duration.ofSeconds(60);
-
-  private static final long PROGRESS_NANOS = Duration.ofSeconds(5).toNanos();
 
   /**
    * etcd serves no other write while it deletes a range, which takes seconds for many more keys.
@@ -188,7 +188,7 @@ public final class Promotion {
       boolean compacts = !skipped.contains(Skip.COMPACTION) && plan.compaction().isAllowed();
       out.accept(Readiness.lag(standby, plan.revision()));
       out.accept(Readiness.gap(plan.revision(), compacts));
-      out.accept(Readiness.leases(plan, "to restore"));
+      Readiness.leases(plan, "A promotion restores").forEach(out);
       PlainKeys known = plan.knownPlainKeys(null, 0);
       start = System.nanoTime();
       PlainKeys plain = known == null ? plan.readPlainKeys(0) : known;
@@ -198,13 +198,11 @@ public final class Promotion {
       long rewritten = obstacle == null ? plain.outdated().size() : 0;
       long growth = obstacle == null ? plain.growth() : 0;
       rewriteBytes.put(standby.checkpointKey(), growth);
-      out.accept(
-          obstacle == null
-              ? String.format(
-                  Locale.ROOT,
-                  "mod revisions: promotion writes %,d keys again, so that comparisons with older ones fail",
-                  rewritten)
-              : Readiness.staleComparisons(obstacle));
+      if (obstacle != null) {
+        out.accept(Readiness.staleComparisons(obstacle));
+      } else if (rewritten > 0) {
+        out.accept(Readiness.rewrite("A promotion writes", rewritten));
+      }
       out.accept(
           Readiness.space(plan.storage(), plan.revisionGrowth() + plan.leaseGrowth() + growth));
       boolean scans = standby.isSourceLost() || plan.knownPlainKeys(plain, reserved) == null;
@@ -245,15 +243,16 @@ public final class Promotion {
       if (revision.writes() > 0) {
         raiseRevision(owner, standby, revision, out);
       } else if (!revision.isReachable()) {
-        out.accept("warning: the revision was not raised: " + revision.obstacle());
+        out.accept(
+            "warning: The revision was not raised, because %s.".formatted(revision.obstacle()));
       }
-      out.accept(rewrite(owner, standby, plan, plain));
+      rewrite(owner, standby, plan, plain, out);
       Readiness.ownKeys(plain).ifPresent(out);
       boolean isAsPlanned = new LeaseRestorer(etcd, owner, standby, plan, progress).run();
       leaseBytes.remove(standby.checkpointKey());
-      out.accept(Readiness.leases(plan, "restored"));
+      Readiness.leases(plan, "Restored").forEach(out);
       if (!skipped.contains(Skip.VERIFICATION)) {
-        out.accept(verification.finish(isAsPlanned));
+        verification.finish(isAsPlanned).forEach(out);
       }
 
       if (plan.keysLeftWithoutLease() == 0
@@ -305,37 +304,39 @@ public final class Promotion {
     out.accept(
         String.format(
             Locale.ROOT,
-            "raising the revision from %,d to %,d",
+            "  raising the revision from %,d to %,d",
             plan.gap().standby(),
             plan.goal()));
     List<RequestOp> write = emptyWrite(standby);
-    long reportedNanos = System.nanoTime();
+
     long left = plan.writes();
     while (left > 0) {
       int window = (int) Math.min(left, KvClient.MAX_IN_FLIGHT);
       left = plan.goal() - owner.commit("raising the revision", write, window);
       progress.onProgress("raising the revision", plan.writes() - left, plan.writes());
-      if (left > 0 && System.nanoTime() - reportedNanos > PROGRESS_NANOS) {
-        out.accept(
-            String.format(
-                Locale.ROOT,
-                "raising the revision: %d%%, %,d left",
-                100 - 100 * left / plan.writes(),
-                left));
-        reportedNanos = System.nanoTime();
-      }
     }
+    out.accept(
+        String.format(
+            Locale.ROOT,
+            "Raised the revision to %,d, so that it does not go backwards for the old primary's clients.",
+            plan.goal()));
   }
 
-  private String rewrite(Ownership owner, Standby standby, PromotionPlan plan, PlainKeys plain)
+  private void rewrite(
+      Ownership owner, Standby standby, PromotionPlan plan, PlainKeys plain, Consumer<String> out)
       throws InterruptedException {
     String obstacle = plan.rewriteObstacle(plain, ofOtherRanges(leaseBytes, standby));
-    if (obstacle == null && !KeyRewriter.run(owner, plan.limits(), plain.outdated(), progress)) {
-      obstacle = KeyRewriter.DENIED;
+    int keys = plain.outdated().size();
+    if (obstacle != null) {
+      out.accept(Readiness.staleComparisons(obstacle));
+    } else if (keys > 0) {
+      out.accept("  mod revisions are too low in " + count(keys, "key"));
+      boolean isAllowed = KeyRewriter.run(owner, plan.limits(), plain.outdated(), progress);
+      out.accept(
+          isAllowed
+              ? Readiness.rewrite("Wrote", keys)
+              : Readiness.staleComparisons(KeyRewriter.DENIED));
     }
-    return obstacle == null
-        ? String.format(Locale.ROOT, "mod revisions: wrote %,d keys again", plain.outdated().size())
-        : Readiness.staleComparisons(obstacle);
   }
 
   /** Returns false if a compaction is needed, but the operator has to make it. */
@@ -352,16 +353,16 @@ public final class Promotion {
       out.accept(
           String.format(
               Locale.ROOT,
-              "compacted at revision %,d: clients that watch from an earlier revision have to list again",
+              "Compacted the history at revision %,d, so that clients that resume a watch must list the keys again.",
               revision));
       return true;
     }
     if (compaction.isUnnecessary()) {
-      out.accept("compacted already: clients that watch have to list again");
+
       return true;
     }
     out.accept(
-        "warning: the standby was not compacted. Before clients connect, run `etcdctl compact %d` as root, so that they list again"
+        "warning: The standby was not compacted. Before clients connect, run `etcdctl compact %d` as root, so that they list the keys again."
             .formatted(revision));
     return false;
   }

@@ -273,8 +273,8 @@ final class PromotionPlan {
       warnings.add(
           String.format(
               Locale.ROOT,
-              "warning: the old primary has reached revision %,d, which is too far ahead to reach by"
-                  + " writing. After the promotion, restart all clients that watch or cache revisions",
+              "warning: The old primary has reached revision %,d, which is too far ahead to reach by"
+                  + " writing. After the promotion, restart all clients that watch or cache revisions.",
               standby.seenRevision()));
     }
     return warnings;

@@ -1,13 +1,15 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
+import static io.picsou.rsm.etcd.internal.promotion.Plural.count;
 import static io.picsou.rsm.etcd.internal.promotion.PromotionPlan.mebibytes;
 
 import java.time.Duration;
-import java.util.Collections;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 
-/** Describes the parts of a {@link PromotionPlan} for the operator, one line each. Stateless. */
+/** Describes the parts of a {@link PromotionPlan} for the operator. Stateless. */
 final class Readiness {
   // These rates are used to estimate the duration. They lie between those of one member and of
   // three members on two CPUs.
@@ -21,110 +23,100 @@ final class Readiness {
   private Readiness() {}
 
   static String lag(Standby standby, RevisionPlan plan) {
-    if (plan.applied() == 0) {
-      return "lag: unknown";
+    if (plan.applied() == 0 || standby.isSourceLost()) {
+      return "The lag of the standby is unknown.";
     }
-    return standby.isSourceLost()
-        ? String.format(
-            Locale.ROOT,
-            "lag: unknown without the source; the checkpoint is at its revision %,d",
-            plan.applied())
-        : String.format(
-            Locale.ROOT,
-            "lag: %,d revisions; the checkpoint is at revision %,d of the source",
-            Math.max(0, standby.sourceRevision() - plan.applied()),
-            plan.applied());
+    return "The standby is %s behind its source."
+        .formatted(count(Math.max(0, standby.sourceRevision() - plan.applied()), "revision"));
   }
 
   static String gap(RevisionPlan plan, boolean compacts) {
     if (!plan.isReachable()) {
-      return "revision gap: " + plan.obstacle();
+      return "A promotion cannot raise the revision, because %s.".formatted(plan.obstacle());
     }
     return String.format(
         Locale.ROOT,
-        "revision gap: %,d (source %,d, standby %,d); promotion makes %,d empty writes, and %s",
-        plan.gap().size(),
+        "The source has reached revision %,d, and the standby %,d. A promotion %s, and %s the history.",
         plan.gap().source(),
         plan.gap().standby(),
-        plan.writes(),
+        plan.writes() == 0
+            ? "need not raise the revision"
+            : "raises the revision with " + count(plan.writes(), "empty write"),
         compacts ? "compacts" : "does not compact");
   }
 
-  static String leases(PromotionPlan plan, String verb) {
+  /**
+   * Returns no line if the source had no leases.
+   *
+   * @param opening begins the sentence, as "Restored" does
+   */
+  static List<String> leases(PromotionPlan plan, String opening) {
     RecordedLeases leases = plan.leases();
     if (plan.keysLeftWithoutLease() > 0) {
-      return String.format(
-          Locale.ROOT,
-          "warning: %,d keys get no lease and never expire, because --skip has %s",
-          plan.keysLeftWithoutLease(),
-          Skip.LEASES);
+      return List.of(
+          "warning: %s will have no lease and never expire, because --skip has %s."
+              .formatted(count(plan.keysLeftWithoutLease(), "key"), Skip.LEASES));
     }
     if (!plan.revision().hasLeases() && leases.keys().isEmpty()) {
-      return "leases: not replicated, so keys that had a lease at the source never expire. They need"
-          + " this release of picsou mirror, or etcd.leases=true at the source connectors";
+      return List.of(
+          "Leases are not replicated, so keys that had a lease at the source never expire. They need"
+              + " this release of picsou mirror, or etcd.leases=true at the source connectors.");
     }
-    StringBuilder text =
-        new StringBuilder(
-            String.format(
-                Locale.ROOT,
-                "leases: %,d with %,d keys %s",
-                leases.ttls().size(),
-                leases.keys().size(),
-                verb));
-    if (!leases.ttls().isEmpty()) {
-      text.append(
-          String.format(
-              Locale.ROOT,
-              ", TTLs from %,d s to %,d s",
-              Collections.min(leases.ttls().values()),
-              Collections.max(leases.ttls().values())));
+    List<String> lines = new ArrayList<>();
+    if (!leases.keys().isEmpty()) {
+      lines.add(
+          "%s %s with %s. Lease IDs are new, and each TTL starts again."
+              .formatted(
+                  opening,
+                  count(leases.ttls().size(), "lease"),
+                  count(leases.keys().size(), "key")));
     }
     if (leases.estimated() > 0) {
-      text.append(
-          String.format(
-              Locale.ROOT,
-              "; %,d of the TTLs were not recorded and are estimated",
-              leases.estimated()));
+      lines.add(
+          "The TTL is an estimate for %s, because it was not recorded."
+              .formatted(count(leases.estimated(), "lease")));
     }
     if (leases.stale() > 0) {
-      text.append(
-          String.format(
-              Locale.ROOT,
-              "; %,d more keys get no lease, because a client or an older release has written them since",
-              leases.stale()));
+      lines.add(
+          "No lease is restored for %s that a client or an older release has overwritten."
+              .formatted(count(leases.stale(), "key")));
     }
-    return text.toString();
+    return lines;
+  }
+
+  /** Describes the keys that are written again. The opening begins the sentence. */
+  static String rewrite(String opening, long keys) {
+    return "%s %s again without changing any value, so that a compare-and-swap with an old mod revision fails."
+        .formatted(opening, count(keys, "key"));
   }
 
   static Optional<String> ownKeys(PlainKeys plain) {
     return plain.ownKeys() == 0
         ? Optional.empty()
         : Optional.of(
-            String.format(
-                Locale.ROOT,
-                "own keys: %,d are neither written again nor verified, because the sink has not"
-                    + " recorded them as replicated. If some are, restart the clients that cache"
-                    + " their mod revisions",
-                plain.ownKeys()));
+            ("The promotion neither writes nor verifies %s that the sink has not recorded as replicated."
+                    + " If any came from the source, restart the clients that cache their mod revisions.")
+                .formatted(count(plain.ownKeys(), "key")));
   }
 
   static String staleComparisons(String obstacle) {
-    return ("warning: a comparison with a mod revision of the old primary is not guaranteed to"
+    return ("warning: A comparison with a mod revision of the old primary is not guaranteed to"
             + " fail, because %s. Restart the clients that cache mod revisions. To avoid that, bump"
-            + " a standby's revision while it is empty")
+            + " a standby's revision while it is empty.")
         .formatted(obstacle);
   }
 
   static String space(Storage storage, long needed) {
-    String text = "space: promotion needs about " + mebibytes(needed);
+    String text = "A promotion needs about %s. ".formatted(mebibytes(needed));
     if (storage.quotaBytes() <= 0) {
       return text
           + (storage.isKnown()
-              ? "; the standby has no quota"
-              : "; the quota is unknown, because the standby does not serve /metrics");
+              ? "The standby has no quota."
+              : "The quota is unknown, because the standby does not serve /metrics.");
     }
-    return "%s; the standby uses %s of its quota of %s"
-        .formatted(text, mebibytes(storage.usedBytes()), mebibytes(storage.quotaBytes()));
+    return text
+        + "The standby uses %s of its quota of %s."
+            .formatted(mebibytes(storage.usedBytes()), mebibytes(storage.quotaBytes()));
   }
 
   /**
@@ -143,6 +135,9 @@ final class Readiness {
             + plan.order().rounds().size() / SEQUENTIAL_WRITES_PER_SECOND
             + rewrittenKeys / REWRITTEN_KEYS_PER_SECOND
             + (plan.leaseGrowth() + rewrittenBytes) / STORED_BYTES_PER_SECOND;
-    return String.format(Locale.ROOT, "estimated duration: %,d s", 1 + Math.round(seconds));
+    return String.format(
+        Locale.ROOT,
+        "A promotion takes about %,d s once replication is fenced.",
+        1 + Math.round(seconds));
   }
 }

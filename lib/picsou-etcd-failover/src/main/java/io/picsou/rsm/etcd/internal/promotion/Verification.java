@@ -1,5 +1,7 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
+import static io.picsou.rsm.etcd.internal.promotion.Plural.count;
+
 import com.google.common.collect.Iterables;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
@@ -164,18 +166,22 @@ final class Verification {
    * @throws OwnershipLostException if it has changed, but another command has taken over
    * @throws RsmException if it has changed
    */
-  String finish(boolean isAsPlanned) throws InterruptedException {
+  List<String> finish(boolean isAsPlanned) throws InterruptedException {
     owner.reportTo(null);
     if (isAsPlanned && audit != null && audit.holdsUpTo(RevisionPlan.revision(etcd, standby))) {
-      return summary(plan.leases().keys().size() - expiredKeys, expiredKeys);
+      return List.of(
+          "  verified from the history of etcd",
+          summary(plan.leases().keys().size() - expiredKeys, expiredKeys));
     }
+    return List.of("  verified by reading the keys", readAndCompare());
+  }
+
+  private String readAndCompare() throws InterruptedException {
     if (manifest.isAttached()) {
       failOn(comparePlainKeys());
-      return String.format(
-          Locale.ROOT,
-          "verified: %,d keys without a lease are as at the fence; an earlier attempt has finished the %,d others",
-          manifest.plainKeys(),
-          manifest.leased().keys());
+      return "Verified %s without a lease. An earlier attempt has finished the %s."
+          .formatted(
+              count(manifest.plainKeys(), "key"), count(manifest.leased().keys(), "leased key"));
     }
     LeasedKeys found = new LeasedKeys();
     new LeaseReader(etcd, standby, plan.limits()).readAll(found::add, progress);
@@ -270,12 +276,13 @@ final class Verification {
   }
 
   private String summary(long attached, long expired) {
-    return String.format(
-        Locale.ROOT,
-        "verified: %,d keys are as at the fence, %,d of them with a lease%s",
-        manifest.plainKeys() + manifest.leased().keys() - expired,
-        attached,
-        expired == 0 ? "" : String.format(Locale.ROOT, "; %,d more have expired", expired));
+    return "Verified %s%s: the promotion has changed no value.%s"
+        .formatted(
+            count(manifest.plainKeys() + manifest.leased().keys() - expired, "key"),
+            attached == 0
+                ? ""
+                : String.format(Locale.ROOT, ", including %,d with a lease", attached),
+            expired == 0 ? "" : " Meanwhile, %s expired.".formatted(count(expired, "more key")));
   }
 
   private static String describe(String kind, long now, long atFence) {

@@ -30,12 +30,16 @@ public record RevisionGap(long source, long standby) {
     return size() <= MAX_CLOSABLE;
   }
 
+  /** Returns a round {@code --bump-revision} that puts the standby far above the source. */
+  public long bump() {
+    return ((size() + BUMP / 2) / BUMP + 1) * BUMP;
+  }
+
   /** Returns instructions with which an operator can close the gap manually. */
   public String bumpAdvice() {
-    return "save a snapshot of this cluster (etcdctl snapshot save standby.db), stop all its"
-        + " members, and restore each with `etcdutl snapshot restore standby.db --bump-revision "
-        + (source / BUMP + 1) * BUMP
-        + " --mark-compacted` and its usual cluster flags";
+    return "restore all members of this cluster from a new snapshot of it with `--bump-revision "
+        + bump()
+        + " --mark-compacted`, following docs/install.md#bump-a-standby";
   }
 
   /** Returns the warning for a gap that is not closable. */

@@ -97,7 +97,8 @@ class LargePromotionIT {
     Cost many = promote(range("b/"), 10_000);
 
     assertThat(output)
-        .contains("verified: 11,001 keys are as at the fence, 1,001 of them with a lease");
+        .contains(
+            "Verified 11,001 keys, including 1,001 with a lease: the promotion has changed no value.");
     // A scan would take over ten requests, and 300 kB even without values. A slow watch adds a
     // probe.
     assertThat(many.requests()).isPositive().isLessThan(few.requests() + 5).isLessThan(LEASED / 5);

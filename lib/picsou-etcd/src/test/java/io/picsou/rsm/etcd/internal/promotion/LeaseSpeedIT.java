@@ -107,7 +107,9 @@ class LeaseSpeedIT {
           by, KEYS, LEASES, secondsSince(begin), readiness.get(readiness.size() - 1));
       assertThat(pair.target.count("hosts/")).isEqualTo(LEASES);
       assertThat(pair.target.grantedTtl(pair.target.get("hosts/0").getLease())).isEqualTo(TTL);
-      assertThat(pair.output).anyMatch(line -> line.endsWith("TTLs from 3,600 s to 3,600 s"));
+      assertThat(pair.output)
+          .anyMatch(line -> line.startsWith("Restored "))
+          .noneMatch(line -> line.contains("is an estimate"));
     }
   }
 

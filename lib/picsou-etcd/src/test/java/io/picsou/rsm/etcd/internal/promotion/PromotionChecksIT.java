@@ -137,7 +137,7 @@ class PromotionChecksIT {
     Pair.prepareClients(standby, output::add, skipped);
     assertThat(client.content(APP)).isEqualTo(before);
     assertThat(keys(LOCKS)).allMatch(key -> key.getLease() != 0);
-    assertThat(output).anyMatch(line -> line.startsWith("verified: "));
+    assertThat(output).anyMatch(line -> line.startsWith("Verified "));
     client.put("client", "may write");
   }
 
@@ -154,7 +154,7 @@ class PromotionChecksIT {
             standby.config(), standby.checkpointKey(), standby.scope(), 1, client.revision());
     String space =
         Pair.readiness(far).stream()
-            .filter(line -> line.startsWith("space:"))
+            .filter(line -> line.startsWith("A promotion needs"))
             .findAny()
             .orElseThrow();
     double estimate = Double.parseDouble(space.split(" ")[4]) * (1 << 20);
@@ -183,8 +183,8 @@ class PromotionChecksIT {
     Pair.prepareClients(standby(), output::add, Skip.LEASES);
     assertThat(client.content(APP)).isEqualTo(before);
     assertThat(output)
-        .anyMatch(line -> line.startsWith("warning: 70 keys get no lease"))
-        .contains("verified: 70 keys are as at the fence, 0 of them with a lease");
+        .anyMatch(line -> line.startsWith("warning: 70 keys will have no lease"))
+        .contains("Verified 70 keys: the promotion has changed no value.");
     client.put("client", "may write");
   }
 
@@ -196,7 +196,7 @@ class PromotionChecksIT {
     Standby far = new Standby(near.config(), near.checkpointKey(), near.scope(), 1, 200_000);
     assertRefused(far, "--skip revision");
     assertPromotes(far, Skip.REVISION);
-    assertThat(output).anyMatch(line -> line.startsWith("warning: the revision was not raised"));
+    assertThat(output).anyMatch(line -> line.startsWith("warning: The revision was not raised"));
   }
 
   @Test
@@ -287,7 +287,7 @@ class PromotionChecksIT {
       client.compact(client.revision());
     }
     assertPromotes(standby);
-    assertThat(output).last().asString().startsWith(denied ? "compacted already" : "compacted at");
+    assertThat(output).last().asString().startsWith(denied ? "Verified" : "Compacted");
   }
 
   @Test
@@ -308,7 +308,7 @@ class PromotionChecksIT {
     assertPromotes(standby());
     assertThat(keys(APP)).hasSize(150).allMatch(key -> key.getModRevision() > SOURCE_REVISION);
     assertThat(client.get("outside")).isEqualTo(outside);
-    assertThat(Pair.readiness(standby())).anyMatch(line -> line.contains("writes 0 keys again"));
+    assertThat(Pair.readiness(standby())).noneMatch(line -> line.contains("keys again"));
   }
 
   @Test
@@ -325,7 +325,7 @@ class PromotionChecksIT {
 
   private static Consumer<String> when(String prefix, Runnable action) {
     return line -> {
-      if (line.startsWith(prefix)) {
+      if (line.strip().startsWith(prefix)) {
         action.run();
       }
     };
@@ -345,8 +345,8 @@ class PromotionChecksIT {
     "fence, put, plain/0, some of the 2 keys without a lease differ",
     "raising, delete, plain/0, 1 keys without a lease instead of 2",
     "raising, put, locks/600/00000, 1 keys with their lease instead of 2",
-    "leases:, put, new, 3 keys without a lease instead of 2",
-    "leases:, delete, locks/600/00001, 1 keys with their lease instead of 2"
+    "Restored, put, new, 3 keys without a lease instead of 2",
+    "Restored, delete, locks/600/00001, 1 keys with their lease instead of 2"
   })
   void theVerificationFindsAChangeAlsoAfterAnInterruption(
       String moment, String change, String key, String finding) throws Exception {
@@ -393,12 +393,12 @@ class PromotionChecksIT {
     addLeased(APP, 2, 1, 2);
     addLeased(APP, 3, 1, 600);
     fence();
-    interruptAt("leases:");
+    interruptAt("Restored");
     await().until(() -> client.count(LOCKS) == 3);
     assertPromotes(standby());
     assertThat(output)
         .contains(
-            "verified: 3 keys are as at the fence, 3 of them with a lease; 2 more have expired");
+            "Verified 3 keys, including 3 with a lease: the promotion has changed no value. Meanwhile, 2 more keys expired.");
   }
 
   @Test
@@ -417,7 +417,8 @@ class PromotionChecksIT {
             9_000,
             0,
             key -> false);
-    assertThat(Pair.readiness(near)).anyMatch(line -> line.contains("(source 9,000,"));
+    assertThat(Pair.readiness(near))
+        .anyMatch(line -> line.contains("source has reached revision 9,000,"));
     Standby far =
         new Standby(
             plain.config(),

@@ -71,8 +71,9 @@ class PromotionIT {
       pair.sync();
       assertThat(ttlOf(pair.target, "copied")).as("no lease runs on a standby").isZero();
       assertThat(Pair.readiness(pair.standby(source.revision() + 7)))
-          .anyMatch(line -> line.matches("lag: [78] revisions.*"))
-          .contains("leases: 2 with 3 keys to restore, TTLs from 600 s to 700 s");
+          .anyMatch(line -> line.matches("The standby is [78] revisions.*"))
+          .contains(
+              "A promotion restores 2 leases with 3 keys. Lease IDs are new, and each TTL starts again.");
 
       assertThat(pair.promote()).isTrue();
 
@@ -183,7 +184,7 @@ class PromotionIT {
       pair.target.put("key", "by an older release");
       Pair.prepareClients(pair.standby(pair.source.revision()), pair.output::add);
       assertThat(ttlOf(pair.target, "key")).isZero();
-      assertThat(pair.output).anyMatch(line -> line.contains("1 more keys get no lease"));
+      assertThat(pair.output).anyMatch(line -> line.contains("No lease is restored for 1 key "));
     }
   }
 
@@ -196,7 +197,7 @@ class PromotionIT {
       pair.stop();
       pair.target.deletePrefix(pair.records());
       assertThat(Pair.readiness(pair.standby(0)))
-          .anyMatch(line -> line.startsWith("leases: not replicated"));
+          .anyMatch(line -> line.startsWith("Leases are not replicated"));
       pair.start();
       pair.promote();
       assertThat(ttlOf(pair.target, "key")).isEqualTo(600);
@@ -267,7 +268,7 @@ class PromotionIT {
             .isBetween(revision - 3, revision);
       }
       assertThat(Pair.readiness(pair.standby(0)))
-          .anyMatch(line -> line.matches("revision gap: .* makes 5,\\d{3} empty writes.*"));
+          .anyMatch(line -> line.matches(".* with 5,\\d{3} empty writes.*"));
     }
   }
 
