@@ -2,39 +2,53 @@
 # Creates the passwords and certificates of docs/install.md in a new directory.
 set -euo pipefail
 
-if [ "$#" -ne 3 ]; then
-  echo "Usage: $0 DIRECTORY WORKERS_OF_A WORKERS_OF_B" >&2
-  echo "Separate the DNS names of a side's workers with commas." >&2
+if [ "$#" -ne 3 ] && [ "$#" -ne 4 ]; then
+  echo "Usage: $0 DIRECTORY WORKERS_OF_A WORKERS_OF_B [SECRETS_FILE]" >&2
+  echo "Separate the DNS names of a side's workers with commas. Without a file, the passwords are random." >&2
   exit 2
 fi
 
 umask 077
 unset CDPATH
-# This fails if the directory exists, so that a second run cannot replace the authority.
+scripts=$(cd -- "$(dirname "$0")" && pwd)
+# This fails if the directory exists, so that a second run cannot replace the authorities.
 mkdir -- "$1"
+if [ "$#" -eq 4 ]; then
+  cp -- "$4" "$1/secrets.properties"
+else
+  printf 'store.password=%s\netcd.password=%s\n' "$(openssl rand -hex 24)" "$(openssl rand -hex 24)" >"$1/secrets.properties"
+fi
 cd -- "$1"
-
-STORE_PASSWORD=$(openssl rand -hex 24)
+STORE_PASSWORD=$("$scripts/read-secret.sh" secrets.properties store.password)
 export STORE_PASSWORD
-etcd_password=$(openssl rand -hex 24)
-printf 'store.password=%s\netcd.password=%s\n' "$STORE_PASSWORD" "$etcd_password" >secrets.properties
 
-openssl req -x509 -newkey rsa:3072 -nodes -days 3650 -subj /CN=picsou-ca -keyout ca.key -out ca.pem
-keytool -importcert -noprompt -file ca.pem -keystore trust.p12 -storepass:env STORE_PASSWORD
+# authority NAME STORE... creates a certificate authority, and adds it to trust stores.
+authority() {
+  openssl req -x509 -newkey rsa:3072 -nodes -days 3650 -subj "/CN=picsou-$1" -keyout "$1.key" -out "$1.pem"
+  for store in "${@:2}"; do
+    keytool -importcert -noprompt -alias "$1" -file "$1.pem" -keystore "$store" -storepass:env STORE_PASSWORD
+  done
+}
 
-# certify NAME EXTENSION creates a key and a certificate. NAME.csr and NAME.ext stay for its renewal.
-certify() {
+# request NAME EXTENSION creates a key, and what renew-certificates.sh needs to certify it.
+request() {
   echo "$2" >"$1.ext"
   openssl req -newkey rsa:3072 -nodes -subj "/CN=$1" -keyout "$1.key" -out "$1.csr"
-  openssl x509 -req -in "$1.csr" -CA ca.pem -CAkey ca.key -CAcreateserial -days 365 -extfile "$1.ext" -out "$1.pem"
 }
 
-# A side's certificate names one replica per etcd member for the link, and its workers for the REST API.
-certify_side() {
-  certify "$1" "subjectAltName=URI:picsou://$1/0,URI:picsou://$1/1,URI:picsou://$1/2,DNS:${2//,/,DNS:}"
-  openssl pkcs12 -export -in "$1.pem" -inkey "$1.key" -passout env:STORE_PASSWORD -out "$1.p12"
-}
+# A link's certificate names one replica per etcd member.
+authority ca trust.p12
+for side in a b; do
+  request $side "subjectAltName=URI:picsou://$side/0,URI:picsou://$side/1,URI:picsou://$side/2"
+done
 
-certify_side a "$2"
-certify_side b "$3"
-certify operator extendedKeyUsage=clientAuth
+# Every client that the REST API trusts is an administrator, so it trusts only its own site's workers and the operator.
+authority rest-a-ca rest-a-trust.p12
+authority rest-b-ca rest-b-trust.p12
+authority operator-ca rest-a-trust.p12 rest-b-trust.p12
+request rest-a "subjectAltName=DNS:${2//,/,DNS:}"
+request rest-b "subjectAltName=DNS:${3//,/,DNS:}"
+request operator extendedKeyUsage=clientAuth
+cat rest-a-ca.pem rest-b-ca.pem >rest-ca.pem
+
+"$scripts/renew-certificates.sh" .

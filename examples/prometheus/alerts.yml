@@ -23,10 +23,13 @@ groups:
           runbook: "docs/monitoring.md#picsoucopyold"
 
       # Also for an hour after the metric has disappeared. A worker that loses its Kafka cluster stops all tasks.
+      # A failover replaces the sink with that of the opposite direction, whose age then counts.
       - alert: PicsouCopyAgeUnknown
         expr: >-
           count by (job, connector) (count_over_time(picsou_sink_copy_age_seconds[1h]))
           unless count by (job, connector) (picsou_sink_copy_age_seconds >= 0)
+          unless label_replace(count by (job, connector) (picsou_sink_copy_age_seconds >= 0),
+            "connector", "$2-to-$1-etcd-sink", "connector", "(.+)-to-(.+)-etcd-sink")
         for: 5m
         annotations:
           summary: "The age of the copy of {{ $labels.connector }} is unknown, because the sink does not run or has no usable heartbeat."

@@ -9,7 +9,7 @@ groups:
         annotations:
           summary: "The standby's revision is {{ $value | humanize }} below the source's, which promotion cannot close."
           runbook: "docs/monitoring.md#picsourevisiongaptoolarge"
-          description: "Restore the standby with etcdutl snapshot restore --bump-revision. The log has the full command."
+          description: "Bump the standby, as docs/install.md#bump-a-standby describes. The log names the number of revisions."
 
       - alert: PicsouStandbyOutgrowsSource
         expr: >-

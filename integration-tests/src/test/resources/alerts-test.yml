@@ -82,3 +82,15 @@ tests:
         eval_time: 38m
         exp_samples:
           - {labels: '{alertname="PicsouConnectorFailed", connector="a-to-b-etcd-sink"}', value: 1}
+
+  - name: One pair is switched, and the sink of another one disappears.
+    interval: 1m
+    input_series:
+      - {series: 'picsou_sink_copy_age_seconds{job="j", connector="a-to-b-etcd-sink"}', values: 2x10 stale}
+      - {series: 'picsou_sink_copy_age_seconds{job="j", connector="b-to-a-etcd-sink"}', values: _x12 2x30}
+      - {series: 'picsou_sink_copy_age_seconds{job="j", connector="a-to-c-etcd-sink"}', values: 2x10 stale}
+    promql_expr_test:
+      - expr: count by (alertname, connector) (count_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 38m
+        exp_samples:
+          - {labels: '{alertname="PicsouCopyAgeUnknown", connector="a-to-c-etcd-sink"}', value: 1}
