@@ -3,6 +3,7 @@ package io.picsou.connect.sink;
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.TaskErrors;
+import io.picsou.connect.config.internal.FailureCode;
 import io.picsou.connect.sink.internal.apply.FailureThrottle;
 import io.picsou.connect.sink.internal.topic.Gap;
 import io.picsou.connect.sink.internal.topic.GapTimer;
@@ -268,7 +269,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
       }
     } else if (cursor.hasSeenEnd() && givesUp(hasPeers, waited)) {
       closeDestination();
-      throw new ConnectException(gap.describe());
+      throw new ConnectException(FailureCode.MISSING_ENTRIES.addTo(gap.describe()));
     }
   }
 

@@ -1,6 +1,7 @@
 package io.picsou.connect.sink;
 
 import io.picsou.connect.config.TaskErrors;
+import io.picsou.connect.config.internal.FailureCode;
 import io.picsou.connect.sink.internal.link.HistoryReplay;
 import io.picsou.connect.sink.internal.link.Sender;
 import io.picsou.connect.sink.internal.link.StallMonitor;
@@ -278,7 +279,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
                 && replay.isLost()
             : head.hasSeenEnd();
     if (isLost && givesUp(link.link().sending().size() > 1, waited)) {
-      throw new ConnectException(gap.describe());
+      throw new ConnectException(FailureCode.MISSING_ENTRIES.addTo(gap.describe()));
     }
   }
 

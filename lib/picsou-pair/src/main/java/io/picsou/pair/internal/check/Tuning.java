@@ -8,6 +8,7 @@ import io.picsou.connect.config.RecordSettings;
 import io.picsou.pair.internal.model.ConnectCluster;
 import io.picsou.pair.internal.model.ConnectorRole;
 import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.rest.FailureCause;
 import io.picsou.pair.internal.rest.RegisteredConnector;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.util.Collections;
@@ -16,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -27,9 +27,7 @@ import java.util.stream.Stream;
  * them. {@link NewTopicChoice} chooses the settings of topics.
  */
 public enum Tuning {
-  /** A broker that cannot load zstd answers with {@code UNKNOWN_SERVER_ERROR}. */
   COMPRESSION(
-      "server experienced an unexpected error|not support the compression type|message format version|zstd-jni",
       "the topics get only the workers' own compression, which is none by default. For zstd, the"
           + " brokers and the workers must be able to load it, and the workers need plugins of 1.3.0 or newer"),
 
@@ -39,31 +37,26 @@ public enum Tuning {
    * whole call.
    */
   PRODUCER_TIMEOUT(
-      "delivery\\.timeout\\.ms.*request\\.timeout\\.ms",
       "a silent broker pauses the sources for the workers' own request.timeout.ms, which is 30 s by default"),
 
   /** The same for the admin client, which creates the topic and finds the end of the offsets. */
-  ADMIN_TIMEOUT(
-      "default\\.api\\.timeout\\.ms.*request\\.timeout\\.ms",
-      "a silent broker can delay the start of a source for longer"),
+  ADMIN_TIMEOUT("a silent broker can delay the start of a source for longer"),
 
   /**
    * The same for consumers. Each fetch from a quiet topic would time out if the worker let it wait
    * for longer, so the timeout comes only together with Kafka's default wait.
    */
   FETCH_TIMEOUT(
-      null,
       "a silent broker pauses the consumers for the workers' own request.timeout.ms, which is 30 s by default"),
 
   /** The timeout doubles with each attempt, so slow connections still succeed. */
-  CONNECTION_TIMEOUT(null, null),
+  CONNECTION_TIMEOUT(null),
 
   /** The sender's validation refuses this on a Byzantine link, and in older plugins. */
-  ACK_QUORUM(null, null),
+  ACK_QUORUM(null),
 
   /** Older plugins refuse this, and would produce other entries than their peers. */
   HISTORY_PROOF(
-      null,
       "the standby cannot check that the primary continues its history. Upgrade the plugins, and then"
           + " run picsou connect start. If a gateway hides their validation, set it in the pair file");
 
@@ -75,15 +68,12 @@ public enum Tuning {
   private static final long TIMEOUT_MILLIS = 10_000;
   private static final long KAFKA_TIMEOUT_MILLIS = 30_000;
 
-  private final Pattern symptom;
   private final String fallback;
 
   /**
-   * @param symptom matches the error of a task that has failed at it, or is null if none can
    * @param fallback what holds without it, or null if that deserves no warning
    */
-  Tuning(String symptom, String fallback) {
-    this.symptom = symptom == null ? null : Pattern.compile(symptom);
+  Tuning(String fallback) {
     this.fallback = fallback;
   }
 
@@ -212,9 +202,16 @@ public enum Tuning {
 
   /** Whether a connector has this default, and has failed in the way that it can cause. */
   boolean hasFailed(PairLink link, ConnectorRole role, RegisteredConnector connector) {
-    return symptom != null
-        && !Collections.disjoint(settings(link, role).entrySet(), connector.settings().entrySet())
-        && connector.failures().stream().anyMatch(symptom.asPredicate());
+    boolean hasSymptom =
+        switch (this) {
+          case COMPRESSION ->
+              connector.lacksZstd() || connector.hasFailed(FailureCause.REJECTED_COMPRESSION);
+          case PRODUCER_TIMEOUT -> connector.hasFailed(FailureCause.PRODUCER_TIMEOUT);
+          case ADMIN_TIMEOUT -> connector.hasFailed(FailureCause.ADMIN_TIMEOUT);
+          default -> false;
+        };
+    return hasSymptom
+        && !Collections.disjoint(settings(link, role).entrySet(), connector.settings().entrySet());
   }
 
   /**

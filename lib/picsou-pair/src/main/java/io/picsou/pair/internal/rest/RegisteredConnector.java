@@ -1,5 +1,6 @@
 package io.picsou.pair.internal.rest;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -21,7 +22,12 @@ public record RegisteredConnector(
   private static final String UNREACHABLE = "UNREACHABLE";
 
   /** The state of a task or an instance. Its error is one line, or null without a trace. */
-  public record Task(int id, String worker, String state, String error) {
+  public record Task(
+      int id, String worker, String state, String error, @JsonIgnore FailureCause cause) {
+    public Task(int id, String worker, String state, String error) {
+      this(id, worker, state, error, FailureCause.UNKNOWN);
+    }
+
     public boolean runs() {
       return state.equals("RUNNING");
     }
@@ -80,8 +86,7 @@ public record RegisteredConnector(
 
   /** Returns one line for each distinct failure of the connector and its tasks. */
   public List<String> failures() {
-    return Stream.concat(Stream.of(instance), tasks.stream())
-        .filter(each -> each.state().equals("FAILED"))
+    return failed()
         .map(each -> name + " has failed: " + Objects.toString(each.error(), "no trace"))
         .distinct()
         .toList();
@@ -89,22 +94,27 @@ public record RegisteredConnector(
 
   /** Whether a source task has failed because its topic or partition does not exist. */
   public boolean lacksPartition() {
-    return hasFailure(StackTraces.MISSING_PARTITION) || hasFailure("has no such partition");
+    return hasFailed(FailureCause.MISSING_PARTITION);
   }
 
   /**
    * Whether a sink task has failed at a gap in its partition, as those of releases up to 1.3.0 do.
    */
   public boolean lacksEntries() {
-    return hasFailure("entries are missing in the topic") || hasFailure("are no longer in topic");
+    return hasFailed(FailureCause.MISSING_ENTRIES);
   }
 
   /** Whether a task has failed because its worker cannot load zstd. */
   public boolean lacksZstd() {
-    return hasFailure(StackTraces.MISSING_ZSTD);
+    return hasFailed(FailureCause.MISSING_ZSTD);
   }
 
-  private boolean hasFailure(String text) {
-    return failures().stream().anyMatch(each -> each.contains(text));
+  public boolean hasFailed(FailureCause cause) {
+    return failed().anyMatch(each -> each.cause() == cause);
+  }
+
+  private Stream<Task> failed() {
+    return Stream.concat(Stream.of(instance), tasks.stream())
+        .filter(each -> each.state().equals("FAILED"));
   }
 }

@@ -158,9 +158,10 @@ public record RestResponse(int status, String body) {
 
   private static Task task(JsonNode task) {
     String state = task.path("state").asText("UNASSIGNED");
-    String error =
-        task.hasNonNull("trace") ? StackTraces.summary(task.path("trace").asText()) : null;
-    return new Task(task.path("id").asInt(), task.path("worker_id").asText(), state, error);
+    String trace = task.path("trace").asText("");
+    FailureCause cause = FailureCause.of(trace);
+    String error = task.hasNonNull("trace") ? StackTraces.summary(trace, cause) : null;
+    return new Task(task.path("id").asInt(), task.path("worker_id").asText(), state, error, cause);
   }
 
   private static <T> Optional<List<T>> list(JsonNode array, Function<JsonNode, T> parser) {

@@ -14,17 +14,7 @@ final class StackTraces {
   private static final Pattern WRAPPER =
       Pattern.compile("Exiting Worker|Tolerance exceeded|Unrecoverable exception");
 
-  private static final String WRONG_CONVERTER = "Kafka Connect data failed";
-
-  /**
-   * A source task that is permanently blocked in Kafka's producer can only be failed by an
-   * interrupt, which has no message. The method in which it was blocked shows the cause.
-   */
-  private static final String INTERRUPTED = "org.apache.kafka.common.errors.InterruptException";
-
-  private static final String PRODUCER = "org.apache.kafka.clients.producer.KafkaProducer";
-  private static final String AWAITING_METADATA = "KafkaProducer.waitOnMetadata";
-  static final String MISSING_PARTITION =
+  private static final String MISSING_PARTITION =
       "its topic does not exist, or has too few partitions. The worker's log names the topic."
           + " Create it with one partition for each replica, then restart the task";
   private static final String REJECTED_BATCH =
@@ -32,16 +22,16 @@ final class StackTraces {
           + " lower producer.override.batch.size below it, then"
           + " restart the task";
 
-  static final String MISSING_ZSTD =
+  private static final String MISSING_ZSTD =
       "its topic needs zstd-jni, which the worker cannot load. Restart the worker with"
           + " java.io.tmpdir set to a writable directory that is not mounted noexec";
 
   private StackTraces() {}
 
   /** The outermost message, which names the entry, and the innermost, which has the reason. */
-  static String summary(String trace) {
-    if (trace.contains(INTERRUPTED) && trace.contains(PRODUCER)) {
-      return trace.contains(AWAITING_METADATA) ? MISSING_PARTITION : REJECTED_BATCH;
+  static String summary(String trace, FailureCause cause) {
+    if (FailureCause.isInterruptedProducer(trace)) {
+      return cause == FailureCause.MISSING_PARTITION ? MISSING_PARTITION : REJECTED_BATCH;
     }
     List<String> messages =
         trace
@@ -59,14 +49,14 @@ final class StackTraces {
             .filter(message -> !WRAPPER.matcher(message).lookingAt())
             .findFirst()
             .orElse(inner);
-    return (outer.contains(inner) ? outer : outer + " (" + inner + ")") + advice(outer, trace);
+    return (outer.contains(inner) ? outer : outer + " (" + inner + ")") + advice(cause);
   }
 
-  private static String advice(String message, String trace) {
-    if (trace.contains("com.github.luben.zstd")
-        && trace.matches("(?s).*(UnsatisfiedLink|NoClassDefFound|ExceptionInInitializer)Error.*")) {
-      return "; " + MISSING_ZSTD;
-    }
-    return message.contains(WRONG_CONVERTER) ? "; set value.converter to ByteArrayConverter" : "";
+  private static String advice(FailureCause cause) {
+    return switch (cause) {
+      case MISSING_ZSTD -> "; " + MISSING_ZSTD;
+      case WRONG_CONVERTER -> "; set value.converter to ByteArrayConverter";
+      default -> "";
+    };
   }
 }

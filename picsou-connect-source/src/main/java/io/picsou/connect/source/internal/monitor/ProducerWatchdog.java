@@ -1,6 +1,7 @@
 package io.picsou.connect.source.internal.monitor;
 
 import io.picsou.connect.config.RecordSettings;
+import io.picsou.connect.config.internal.FailureCode;
 import io.picsou.connect.source.internal.inspection.WorkerThread;
 import io.picsou.connect.source.internal.monitor.ProducerProbe.State;
 import io.picsou.transport.internal.StallMetrics;
@@ -228,7 +229,11 @@ public final class ProducerWatchdog implements AutoCloseable {
     }
     metrics.update(reason, waited);
     if (failure == null && nowNanos - causeNanos >= CONFIRMATION.toNanos() && isFatal(current)) {
-      failure = "For %d s, %s Then restart the task.".formatted(waited.toSeconds(), reason);
+      String message = "For %d s, %s Then restart the task.".formatted(waited.toSeconds(), reason);
+      failure =
+          current == Cause.MISSING_PARTITION
+              ? FailureCode.MISSING_PARTITION.addTo(message)
+              : message;
       LOG.error("{}", failure);
     } else if (shouldWarn) {
       warnedNanos = nowNanos;
