@@ -243,7 +243,7 @@ final class LinkUpdate {
 
   /** Prints which named topics of the other direction must follow the number of members. */
   void warnOfReverseTopics() {
-    PairLink reverse = PairLink.withNewId(link.pair(), link.to(), link.from(), false);
+    PairLink reverse = link.reversed();
     Map<ConnectorRole, ConnectorRole> afterFailover = new EnumMap<>(ConnectorRole.class);
     afterFailover.put(ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SOURCE);
     afterFailover.put(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SOURCE);

@@ -28,7 +28,7 @@ final class Neighbors {
     Map<String, Map<String, String>> others = new TreeMap<>(registered);
     Map<String, String> own = others.getOrDefault(link.name(source), Map.of());
     // The connectors of the opposite direction are removed before these start.
-    PairLink reverse = PairLink.withNewId(link.pair(), link.to(), link.from(), false);
+    PairLink reverse = link.reversed();
     for (ConnectorRole role : ConnectorRole.values()) {
       others.remove(link.name(role));
       others.remove(reverse.name(role));

@@ -1,6 +1,7 @@
 package io.picsou.pair.internal.control;
 
 import io.picsou.pair.internal.model.ConnectCluster;
+import io.picsou.pair.internal.model.ConnectorRole;
 import io.picsou.pair.internal.model.EtcdConnection;
 import io.picsou.pair.internal.model.FirstContact;
 import io.picsou.pair.internal.model.Pair;
@@ -14,8 +15,10 @@ import io.picsou.pair.internal.rest.RestSecurity;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.failover.Executor;
+import io.picsou.rsm.etcd.internal.failover.LogSource;
 import io.picsou.rsm.etcd.internal.failover.Operator;
 import io.picsou.rsm.etcd.internal.failover.RepairStore;
+import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.failover.RescueFile;
 import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.promotion.Promotion;
@@ -186,6 +189,21 @@ public final class PairSession implements Operator, AutoCloseable {
         end.addresses(),
         scope,
         direction.pair().log(pair.other(side)));
+  }
+
+  LogSource primary(PairLink link) throws InterruptedException {
+    return new LogSource(site(link, link.from()).etcd(), standby(link).sinkKeys());
+  }
+
+  Site standby(PairLink link) throws InterruptedException {
+    return site(link, link.to());
+  }
+
+  /** Returns the standby of the sink among some registered connectors. */
+  Standby standby(
+      PairLink link, Replication.Position applied, Map<ConnectorRole, RegisteredConnector> found)
+      throws InterruptedException {
+    return Standby.of(standby(link), link.id(), applied, drainRequests.of(link, found));
   }
 
   RepairStore repairs(PairLink link) throws InterruptedException {

@@ -132,6 +132,11 @@ public record PairLink(
     return new PairLink(pair, from, to, id, 0, 0, replace);
   }
 
+  /** Returns a new link in the opposite direction. */
+  public PairLink reversed() {
+    return withNewId(pair, to, from, false);
+  }
+
   private static String title(Side from, Side to) {
     return from.name() + "-to-" + to.name();
   }

@@ -1,0 +1,146 @@
+package io.picsou.pair.internal.control;
+
+import io.picsou.pair.internal.model.ConnectorRole;
+import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.planner.Action.Result;
+import io.picsou.pair.internal.planner.Action.Verdict;
+import io.picsou.pair.internal.planner.ConnectorPlanner;
+import io.picsou.pair.internal.planner.Goal;
+import io.picsou.pair.internal.progress.Time;
+import io.picsou.pair.internal.rest.RegisteredConnector;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.failover.Replication;
+import io.picsou.rsm.etcd.internal.failover.Replication.Position;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** Watches a started link while the command waits for the standby. Not thread-safe. */
+final class LinkHealth {
+  /** How the link was started. */
+  enum Origin {
+    NEW_COPY,
+    /**
+     * It continues a copy, but is not repaired: a new link has lost nothing, and clients wait
+     * during a switch.
+     */
+    CONTINUED,
+    /** It has run before, so Kafka may have lost its entries. */
+    REPAIRABLE
+  }
+
+  private final PairSession session;
+  private final PairWorkers workers;
+  private final DamageMonitor damage;
+
+  /** These three are null until the link is started. */
+  private PairLink link;
+
+  private Origin origin;
+  private Position applied;
+
+  /** When tasks were last restarted, or null. */
+  private Duration restartedAt;
+
+  private long handedOverAfter;
+
+  LinkHealth(PairSession session) {
+    this.session = session;
+    this.workers = session.workers();
+    this.damage = new DamageMonitor(session.timeout(), Time.SYSTEM);
+  }
+
+  DamageMonitor damage() {
+    return damage;
+  }
+
+  void onStarted(PairLink started, Origin how, Position position) {
+    link = started;
+    origin = how;
+    applied = position;
+  }
+
+  void onTasksRestarted() {
+    restartedAt = Time.SYSTEM.now();
+  }
+
+  /**
+   * Records that the link may have got new topics after an entry. Every replica must write to them.
+   */
+  void onNewTopics(long after) {
+    handedOverAfter = after;
+  }
+
+  /** See {@link Replication#checkRunning}. */
+  boolean checkRunning() throws InterruptedException {
+    if (link != null) {
+      Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
+      if (!fallBackOrRefuseFailures(found) && origin == Origin.REPAIRABLE) {
+        damage.checkProgress(session.standby(link).checkpointWrittenAt(), found.values());
+      }
+    }
+    return link != null;
+  }
+
+  /** See {@link Replication#requireRunning}. */
+  void requireRunning() throws InterruptedException {
+    Reconciler reconciler = session.reconciler(link);
+    Result result =
+        reconciler.run(new Goal.Healthy(handedOverAfter, restartedAt, session.timeout()), null);
+    // A new copy has crossed the link. Otherwise the keys may be equal because the source is idle.
+    // The probe comes this late so that no task with former settings can deliver it.
+    boolean probes = result.verdict() == Verdict.REACHED && origin != Origin.NEW_COPY;
+    if (probes) {
+      long sequence =
+          SourceOffsets.sequenceOf(
+              session.primary(link).probe(),
+              workers.offsets(link, ConnectorRole.ETCD_SOURCE),
+              link.baseRevision());
+      result =
+          reconciler.run(
+              new Goal.Delivered(
+                  sequence,
+                  session.timeout(),
+                  origin == Origin.REPAIRABLE ? damage.stallTimeout() : session.timeout()),
+              session.standby(link, applied, workers.find(link)));
+      session.drainRequests().withdraw();
+    }
+    if (result.verdict() != Verdict.FAILED) {
+      return;
+    }
+    if (fallBackOrRefuseFailures(workers.find(link))) {
+      requireRunning();
+      return;
+    }
+    if (probes && origin == Origin.REPAIRABLE) {
+      damage.onStall();
+    }
+    throw RsmException.fatal(result.reason());
+  }
+
+  /** Returns true if it has withdrawn a default at which a task has failed. */
+  private boolean fallBackOrRefuseFailures(Map<ConnectorRole, RegisteredConnector> found)
+      throws InterruptedException {
+    Map<ConnectorRole, Map<String, String>> fallbacks = workers.fallbacks(link, found);
+    if (!fallbacks.isEmpty()) {
+      session.reconciler(link).require(new Goal.Running(fallbacks, Goal.Move.ALWAYS));
+      restartedAt = Time.SYSTEM.now();
+      damage.onRestart();
+      return true;
+    }
+    List<String> failures =
+        ConnectorPlanner.failures(found.values(), restartedAt, Time.SYSTEM.now());
+    if (failures.isEmpty()) {
+      return false;
+    }
+    if (origin == Origin.REPAIRABLE) {
+      damage.checkFailures(link, found);
+    }
+    throw RsmException.fatal(
+        "%s%nFix that, then repeat this command. If %s has the data to keep, you can also %s"
+            .formatted(
+                String.join(System.lineSeparator(), failures),
+                link.from().name(),
+                LinkUpdate.newCopy(link)));
+  }
+}
