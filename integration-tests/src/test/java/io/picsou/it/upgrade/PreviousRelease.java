@@ -7,9 +7,11 @@ import io.picsou.it.fixtures.TestFiles;
 import io.picsou.local.BoundProcess;
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,8 +26,8 @@ import org.junit.jupiter.api.Assumptions;
  * @param directory holds the two plugin archives, and the jars of the command in {@code lib}
  */
 record PreviousRelease(Path directory) {
-  /** Release 1.3.0. */
-  private static final String COMMIT = "10d1cf0628cf9992d82688d8db1cfa0504f600d4";
+  /** Release 1.4.0. */
+  private static final String COMMIT = "8562bc4104c949908eec881176fc3720640ea5a4";
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final List<String> PLUGINS =
@@ -46,13 +48,15 @@ record PreviousRelease(Path directory) {
       return new PreviousRelease(collect(Path.of(checkout), work.resolve("previous")));
     }
     Path cached = cache().resolve("releases").resolve(COMMIT);
-    if (!Files.isDirectory(cached)) {
-      Path sources = build(work);
-      Path incomplete = Files.createTempDirectory(Files.createDirectories(cached.getParent()), "");
-      collect(sources, incomplete);
-      // A test in another JVM may have been faster.
+    Path releases = Files.createDirectories(cached.getParent());
+    try (FileChannel lock =
+        FileChannel.open(
+            releases.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      // A test in another JVM may be building it, which the timeout of that build limits.
+      lock.lock();
       if (!Files.isDirectory(cached)) {
-        Files.move(incomplete, cached, StandardCopyOption.ATOMIC_MOVE);
+        Path built = collect(build(work), Files.createTempDirectory(releases, ""));
+        Files.move(built, cached, StandardCopyOption.ATOMIC_MOVE);
       }
     }
     return new PreviousRelease(cached);
