@@ -16,6 +16,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkTask;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -24,7 +25,9 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Without exactly-once support, nothing fences a source task that wakes up beside its successor.
  * Both write to one partition, and both commit source offsets.
  */
+@Tag("seeded")
 class ZombieSourceTest {
+  private static final long FIRST = Long.getLong("picsou.first", 1);
   private static final int ROUNDS = 300;
 
   private final FakeWorker worker = new FakeWorker();
@@ -40,7 +43,7 @@ class ZombieSourceTest {
   private long head;
 
   static LongStream seeds() {
-    return new Random(1).longs(Integer.getInteger("picsou.histories", 100));
+    return new Random(FIRST).longs(Integer.getInteger("picsou.histories", 100));
   }
 
   @AfterEach

@@ -32,7 +32,10 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 @Tag("ci")
+@Tag("seeded")
 class RollbackModelTest {
+  private static final long FIRST = Long.getLong("picsou.first", 0);
+
   private record Backup(ModelSource etcd, List<List<Entry>> topics, List<EtcdOffset> offsets) {}
 
   private record State(long revision, Map<ByteString, ByteString> content) {}
@@ -41,7 +44,7 @@ class RollbackModelTest {
   void theStandbyIsAStateOfOneHistoryOrIncomplete() throws InterruptedException {
     int stopped = 0;
     int seeds = Integer.getInteger("picsou.histories", 300);
-    for (int seed = 0; seed < seeds; seed++) {
+    for (long seed = FIRST; seed < FIRST + seeds; seed++) {
       World world = new World(seed, true);
       world.run();
       stopped += world.history().diverged() ? 1 : 0;
@@ -51,7 +54,7 @@ class RollbackModelTest {
 
   @Test
   void withoutARollbackReplicasAgreeAndNothingStops() throws InterruptedException {
-    for (int seed = 0; seed < Integer.getInteger("picsou.histories", 150); seed++) {
+    for (long seed = FIRST; seed < FIRST + Integer.getInteger("picsou.histories", 150); seed++) {
       World world = new World(seed, false);
       world.run();
       world.settle();
@@ -62,7 +65,7 @@ class RollbackModelTest {
   void theStandbyAppliesNothingOfARebuiltPrimary() throws InterruptedException {
     int stopped = 0;
     int seeds = Integer.getInteger("picsou.histories", 100);
-    for (int seed = 0; seed < seeds; seed++) {
+    for (long seed = FIRST; seed < FIRST + seeds; seed++) {
       World world = new World(seed, false);
       world.run();
       world.rebuild();
@@ -73,7 +76,7 @@ class RollbackModelTest {
   }
 
   private static final class World {
-    private final int seed;
+    private final long seed;
     private final boolean rollsBack;
     private final Random random;
     private final ModelSource primary = new ModelSource();
@@ -88,7 +91,7 @@ class RollbackModelTest {
     private long micros = SourceFact.RENUMBERED * 2;
     private Backup backup;
 
-    World(int seed, boolean rollsBack) {
+    World(long seed, boolean rollsBack) {
       this.seed = seed;
       this.rollsBack = rollsBack;
       this.random = new Random(seed * 7919L);

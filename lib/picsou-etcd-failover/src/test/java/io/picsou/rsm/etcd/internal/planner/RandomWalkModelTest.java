@@ -20,7 +20,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -42,11 +42,13 @@ import org.junit.jupiter.api.Test;
  * </ol>
  */
 @Tag("slow")
+@Tag("seeded")
 class RandomWalkModelTest {
+  private static final long FIRST = Long.getLong("picsou.first", 0);
   private static final int WALKS = Integer.getInteger("picsou.walks", 4_000);
 
   /** Later seeds that have found a bug. */
-  private static final int[] FAILED_SEEDS = {4_813, 7_344, 9_646};
+  private static final long[] FAILED_SEEDS = {4_813, 7_344, 9_646};
 
   private static final int MAX_EVENTS = 60;
 
@@ -55,8 +57,9 @@ class RandomWalkModelTest {
     Set<Refusal> refusals = EnumSet.noneOf(Refusal.class);
     Map<String, Walk> shortest = new TreeMap<>();
     int rejoins = 0;
-    for (int seed :
-        IntStream.concat(IntStream.range(0, WALKS), IntStream.of(FAILED_SEEDS)).toArray()) {
+    for (long seed :
+        LongStream.concat(LongStream.range(FIRST, FIRST + WALKS), LongStream.of(FAILED_SEEDS))
+            .toArray()) {
       Walk walk = new Walk(seed, refusals);
       try {
         walk.run();
@@ -82,7 +85,7 @@ class RandomWalkModelTest {
   }
 
   private static final class Walk {
-    private final int seed;
+    private final long seed;
     private final Random random;
     private final Set<Refusal> refusals;
     private final WalkWorld world = new WalkWorld();
@@ -97,7 +100,7 @@ class RandomWalkModelTest {
     /** Of the services with consent, those whose source has recorded it. */
     private final List<Arguments> recorded = new ArrayList<>();
 
-    Walk(int seed, Set<Refusal> refusals) {
+    Walk(long seed, Set<Refusal> refusals) {
       this.seed = seed;
       this.random = new Random(seed * 0x9E3779B97F4A7C15L);
       this.refusals = refusals;

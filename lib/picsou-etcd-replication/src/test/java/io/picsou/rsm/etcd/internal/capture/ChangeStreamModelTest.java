@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,7 +28,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Runs seeded histories against {@link ModelEtcd}. {@code -Dpicsou.capture.histories} sets their
  * number.
  */
+@Tag("seeded")
 class ChangeStreamModelTest {
+  private static final long FIRST = Long.getLong("picsou.first", 0);
   private static final int HISTORIES = Integer.getInteger("picsou.capture.histories", 200);
   private static final List<ByteString> EXCLUDED = List.of(ByteString.copyFromUtf8("a/3"));
 
@@ -176,7 +179,7 @@ class ChangeStreamModelTest {
   void crashesAndCompactionsOfReadHistoryLoseAndRepeatNothing() throws InterruptedException {
     int resumedInSnapshot = 0;
     int resumedInRevision = 0;
-    for (long seed = 0; seed < HISTORIES; seed++) {
+    for (long seed = FIRST; seed < FIRST + HISTORIES; seed++) {
       Run run = new Run(seed, SnapshotMode.INITIAL);
       run.etcd.failRequests(0.03);
       for (int i = 0; i < 200; i++) {
@@ -200,7 +203,7 @@ class ChangeStreamModelTest {
 
   @Test
   void aSnapshotSurvivesCompactionsAtTheCurrentRevision() throws InterruptedException {
-    for (long seed = 0; seed < HISTORIES; seed++) {
+    for (long seed = FIRST; seed < FIRST + HISTORIES; seed++) {
       Run run = new Run(seed, SnapshotMode.INITIAL);
       for (int i = 0; i < 100; i++) {
         run.step(false);
@@ -215,7 +218,7 @@ class ChangeStreamModelTest {
   @Test
   void aCompactionOfUnreadHistoryNeverCausesASilentGap() throws InterruptedException {
     int failed = 0;
-    for (long seed = 0; seed < HISTORIES; seed++) {
+    for (long seed = FIRST; seed < FIRST + HISTORIES; seed++) {
       Run run = new Run(seed, SnapshotMode.INITIAL);
       try {
         for (int burst = 0; burst < 3; burst++) {
@@ -289,7 +292,7 @@ class ChangeStreamModelTest {
 
   @Test
   void aRestoreThatLostDeliveredChangesIsDetected() throws InterruptedException {
-    for (long seed = 0; seed < HISTORIES; seed++) {
+    for (long seed = FIRST; seed < FIRST + HISTORIES; seed++) {
       Run run = new Run(seed, SnapshotMode.INITIAL);
       run.catchUp();
       run.write(30);
@@ -308,7 +311,7 @@ class ChangeStreamModelTest {
 
   @Test
   void aNewSnapshotMissesOnlyKeysThatHaveDisappeared() throws InterruptedException {
-    for (long seed = 0; seed < HISTORIES; seed++) {
+    for (long seed = FIRST; seed < FIRST + HISTORIES; seed++) {
       Run run = new Run(seed, SnapshotMode.WHEN_NEEDED);
       run.write(20);
       run.catchUp();
@@ -345,7 +348,7 @@ class ChangeStreamModelTest {
 
   @Test
   void aSkippedSnapshotCanBeTakenFromAnyPosition() throws InterruptedException {
-    for (long seed = 0; seed < HISTORIES; seed++) {
+    for (long seed = FIRST; seed < FIRST + HISTORIES; seed++) {
       Run run = new Run(seed, SnapshotMode.NO_DATA);
       run.catchUp();
       run.write(10);
@@ -361,7 +364,7 @@ class ChangeStreamModelTest {
 
   @Test
   void withoutASnapshotOnlyLaterChangesAreDelivered() throws InterruptedException {
-    for (long seed = 0; seed < HISTORIES; seed++) {
+    for (long seed = FIRST; seed < FIRST + HISTORIES; seed++) {
       Run run = new Run(seed, SnapshotMode.NO_DATA);
       long before = run.etcd.revision();
       run.catchUp();
@@ -378,7 +381,7 @@ class ChangeStreamModelTest {
   @Test
   void resumesAfterACompactionExactlyIfItsKeysAreUnchanged() throws InterruptedException {
     int resumed = 0;
-    for (long seed = 0; seed < HISTORIES; seed++) {
+    for (long seed = FIRST; seed < FIRST + HISTORIES; seed++) {
       Run run = new Run(seed, SnapshotMode.INITIAL);
       run.idle();
       run.restart();
@@ -413,7 +416,7 @@ class ChangeStreamModelTest {
 
   @Test
   void aRestoreThatLostOnlyHeartbeatsLosesNoLaterChange() throws InterruptedException {
-    for (long seed = 0; seed < HISTORIES; seed++) {
+    for (long seed = FIRST; seed < FIRST + HISTORIES; seed++) {
       Run run = new Run(seed, SnapshotMode.INITIAL);
       run.catchUp();
       run.etcd.write(Map.of("a/x", "last"));
@@ -457,7 +460,7 @@ class ChangeStreamModelTest {
 
   @Test
   void aNewTopicGetsAllKeysOfAPartlyDeliveredRevision() throws InterruptedException {
-    for (long seed = 0; seed < HISTORIES; seed++) {
+    for (long seed = FIRST; seed < FIRST + HISTORIES; seed++) {
       Run run = new Run(seed, SnapshotMode.INITIAL);
       run.catchUp();
       run.write(10);
