@@ -13,7 +13,7 @@ check:                   ## formatting, static analysis, Javadoc and ShellCheck,
 	$(MVN) -q clean
 	$(MVN) -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -T2 -Pchecks,sbom,release -DskipTests verify
 
-test-ci:                 ## the slow tests that CI runs: Testcontainers, the upgrade, the life cycle and Compose; needs root
+test-ci: install         ## the slow tests that CI runs: Testcontainers, the upgrade, the life cycle and Compose; needs root
 	scripts/install-engine.sh
 	scripts/with-containers.sh scripts/run-tests.sh test-ci -Dgroups='ci & !newer-etcd' $(SLOW)
 	scripts/run-tests.sh test-ci-newer-etcd -Dgroups='ci & newer-etcd' $(NEWER_ETCD)
@@ -26,7 +26,7 @@ soak: install            ## the random tests with fresh seeds, to search for new
 	scripts/run-tests.sh soak -Dgroups='seeded & !newer-etcd' $(SIZES) $(FRESH_SEEDS)
 	$(MAKE) life-cycle
 
-life-cycle:              ## a real pair through STEPS random steps with a fresh seed, or through the steps of PLAN
+life-cycle: install      ## a real pair through STEPS random steps with a fresh seed, or through the steps of PLAN
 	scripts/run-tests.sh life-cycle -Dgroups='seeded & newer-etcd' $(NEWER_ETCD) $(FRESH_SEEDS) \
 	  -Dpicsou.steps=$(or $(STEPS),150) $(if $(PLAN),-Dpicsou.plan='$(PLAN)')
 

@@ -109,10 +109,18 @@
     <!-- A build runs the fast tests, unless its command line selects others. See the profiles. -->
     <excludedGroups>slow</excludedGroups>
     <test.forks>2</test.forks>
+    <!-- scripts/run-tests.sh tests three groups of modules separately. A module is a library unless it overrides skipTests. -->
+    <skip.libraries>false</skip.libraries>
+    <skip.tools>false</skip.tools>
+    <skip.system>false</skip.system>
+    <skipTests>${skip.libraries}</skipTests>
+    <maven.resources.skip>false</maven.resources.skip>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 
     <!-- Options of test JVMs; modules may add to them. Most tests end before the optimizing JIT compiler pays off. -->
     <test.jvm>-Xmx1g -XX:+UseSerialGC -XX:+EnableDynamicAgentLoading -XX:TieredStopAtLevel=1 -Djqwik.database=target/jqwik-database-${surefire.forkNumber}</test.jvm>
+    <!-- Modules with models and simulations add this. The profiles that select slow tests turn the optimizing compiler on. -->
+    <model.jit>-XX:TieredStopAtLevel=1</model.jit>
   </properties>
 
   <dependencyManagement>
@@ -471,6 +479,10 @@
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
           <version>3.3.1</version>
+          <configuration>
+            <!-- By default, the property does not cover test resources. -->
+            <skip>${maven.resources.skip}</skip>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
@@ -655,6 +667,7 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <model.jit>-XX:TieredStopAtLevel=4</model.jit>
       </properties>
     </profile>
     <profile>
@@ -666,6 +679,7 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <model.jit>-XX:TieredStopAtLevel=4</model.jit>
       </properties>
     </profile>
     <profile>
@@ -677,6 +691,7 @@
       </activation>
       <properties>
         <excludedGroups/>
+        <model.jit>-XX:TieredStopAtLevel=4</model.jit>
       </properties>
     </profile>
     <profile>

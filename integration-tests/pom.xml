@@ -14,6 +14,7 @@
   <properties>
     <!-- This module has only tests, so it has no jar. -->
     <maven.install.skip>true</maven.install.skip>
+    <skipTests>${skip.system}</skipTests>
   </properties>
 
   <dependencies>

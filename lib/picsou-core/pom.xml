@@ -30,7 +30,7 @@
         <!-- Whole links in virtual time, which take long enough for thorough compilation. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${test.jvm} -XX:TieredStopAtLevel=4</argLine>
+          <argLine>${test.jvm} ${model.jit}</argLine>
         </configuration>
       </plugin>
     </plugins>

@@ -101,7 +101,7 @@
         <!-- Keys by the hundred thousand, which take long enough for thorough compilation. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${test.jvm} -XX:TieredStopAtLevel=4</argLine>
+          <argLine>${test.jvm} ${model.jit}</argLine>
         </configuration>
       </plugin>
       <plugin>

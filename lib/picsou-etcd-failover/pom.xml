@@ -69,7 +69,7 @@
         <!-- The model tests run long enough for thorough compilation. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${test.jvm} -XX:TieredStopAtLevel=4</argLine>
+          <argLine>${test.jvm} ${model.jit}</argLine>
         </configuration>
       </plugin>
       <plugin>

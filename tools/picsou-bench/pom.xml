@@ -12,6 +12,10 @@
   <artifactId>picsou-bench</artifactId>
   <description>Measurements: Picsou beside other systems, on shaped networks, and their reports.</description>
 
+  <properties>
+    <skipTests>${skip.tools}</skipTests>
+  </properties>
+
   <dependencies>
     <dependency>
       <groupId>io.picsou</groupId>
@@ -98,7 +102,7 @@
         <!-- Whole experiments in virtual time, which take long enough for thorough compilation. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <argLine>${test.jvm} -XX:TieredStopAtLevel=4</argLine>
+          <argLine>${test.jvm} ${model.jit}</argLine>
         </configuration>
       </plugin>
       <plugin>
@@ -112,33 +116,6 @@
             <JAVA_TOOL_OPTIONS>-XX:TieredStopAtLevel=1</JAVA_TOOL_OPTIONS>
           </environmentVariables>
         </configuration>
-        <executions>
-          <execution>
-            <id>default</id>
-            <configuration>
-              <excludes>
-                <exclude>**/DemoComparisonIT</exclude>
-                <exclude>**/GridIT</exclude>
-                <exclude>**/ShapedNetworkIT</exclude>
-              </excludes>
-            </configuration>
-          </execution>
-          <execution>
-            <!-- One at a time, because they carry all that the machine can. -->
-            <id>measurements</id>
-            <goals>
-              <goal>integration-test</goal>
-            </goals>
-            <configuration>
-              <forkCount>1</forkCount>
-              <includes>
-                <include>**/DemoComparisonIT</include>
-                <include>**/GridIT</include>
-                <include>**/ShapedNetworkIT</include>
-              </includes>
-            </configuration>
-          </execution>
-        </executions>
       </plugin>
       <plugin>
         <!-- The launcher runs straight from this class path. -->

@@ -15,6 +15,7 @@
   <properties>
     <!-- The command ships the newest client. The benchmarks run it with the older one, which matches their brokers. -->
     <kafka.version>${kafka.newest.version}</kafka.version>
+    <skipTests>${skip.tools}</skipTests>
   </properties>
 
   <dependencyManagement>

@@ -35,9 +35,7 @@
         <!-- Whole links in virtual time, which take long enough for thorough compilation. -->
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- The command depends on this module, so a second CPU would be idle until these tests end. -->
-          <forkCount>${test.forks}</forkCount>
-          <argLine>${test.jvm} -XX:TieredStopAtLevel=4</argLine>
+          <argLine>${test.jvm} ${model.jit}</argLine>
         </configuration>
       </plugin>
     </plugins>

@@ -14,6 +14,7 @@
 
   <properties>
     <undocumented>false</undocumented>
+    <skipTests>${skip.tools}</skipTests>
   </properties>
 
   <dependencies>

@@ -38,6 +38,8 @@ class DocsTest {
   private static final Pattern PAGE_PATH =
       Pattern.compile("(?<![\\w/])docs/[\\w/-]+\\.md(?:#[\\w-]+)?");
 
+  private static final CommandLine COMMANDS = Picsou.commandLine();
+
   private static final Pattern PICSOU =
       Pattern.compile("(?:^|[\\s(/])picsou((?:\\s+[^\\s|;&>)]+)+)");
   private static final Pattern CURL_BODY = Pattern.compile("(?s)-d '(\\{.*?\n})'");
@@ -178,7 +180,7 @@ class DocsTest {
 
   /** Returns the first mistake in the words after 'picsou', or null if there is none. */
   private static String problem(String[] words) {
-    CommandLine command = Picsou.commandLine();
+    CommandLine command = COMMANDS;
     for (String word : words) {
       if (word.equals("#")) {
         return null;

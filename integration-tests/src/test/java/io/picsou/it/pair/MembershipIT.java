@@ -33,6 +33,7 @@ import org.junit.jupiter.api.Test;
  */
 @Tag("slow")
 class MembershipIT {
+  private static final String USUAL_ELECTION = "--election-timeout=1000";
   private static final Path WORK = TestFiles.workDirectory(MembershipIT.class);
   private static final Sequence SEQUENCE =
       Sequence.valueOf(System.getProperty("picsou.membership", "short").toUpperCase(Locale.ROOT));
@@ -67,8 +68,9 @@ class MembershipIT {
         Map.of(
             "exactly.once.source.support", System.getProperty("picsou.membership.eos", "enabled"));
     try (EtcdCluster first =
-            EtcdCluster.start(WORK.resolve("a"), SEQUENCE == Sequence.FULL ? 3 : 1);
-        EtcdCluster second = EtcdCluster.start(WORK.resolve("b"), 1);
+            EtcdCluster.start(
+                WORK.resolve("a"), SEQUENCE == Sequence.FULL ? 3 : 1, USUAL_ELECTION);
+        EtcdCluster second = EtcdCluster.start(WORK.resolve("b"), 1, USUAL_ELECTION);
         KafkaProcess kafka = KafkaProcess.shared();
         ConnectProcess process =
             ConnectProcess.start(WORK, "both", kafka.bootstrap(), plugins, support);

@@ -52,7 +52,7 @@ class EtcdCdcSourceTaskIT {
 
   @BeforeEach
   void start() {
-    cluster = EtcdCluster.start(directory, 1, "--heartbeat-interval=20", "--election-timeout=200");
+    cluster = EtcdCluster.start(directory, 1);
     client = cluster.client(0);
     settings.put("name", "capture");
     settings.put("topic", "changes");

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** {@code picsou demo --compare}: every system has its line, and none breaks its guarantees. */
 @Tag("slow")
+@Tag("alone")
 class DemoComparisonIT {
   @TempDir private Path directory;
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Measures a grid of two points with real processes. */
 @Tag("slow")
 @Timeout(600)
+@Tag("alone")
 class GridIT {
   private static final Duration LIMIT = Duration.ofMinutes(4);
 

@@ -53,6 +53,7 @@ class SimulationTest {
 
   @Tag("slow")
   @Test
+  @Tag("ci")
   void seedsThatOnceFailedAreClean() throws IOException {
     for (String line : failedSeeds()) {
       String[] words = line.split(" +", 3);
@@ -72,6 +73,8 @@ class SimulationTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("ci")
   void aSeedReplaysBitForBitAndLikeNoOther() {
     Set<String> traces = new HashSet<>();
     for (long seed = 1; seed <= 20; seed++) {

@@ -31,6 +31,13 @@ import org.awaitility.Awaitility;
 public final class EtcdCluster implements AutoCloseable {
   private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
 
+  /**
+   * A single member waits for up to an election timeout at each start, and cannot lose its
+   * leadership. A test that adds members sets a longer timeout.
+   */
+  private static final List<String> QUICK_ELECTION =
+      List.of("--heartbeat-interval=40", "--election-timeout=200");
+
   // Real servers on a busy machine need more than Awaitility's default timeout of ten seconds.
   static {
     Awaitility.setDefaultTimeout(START_TIMEOUT);
@@ -71,7 +78,10 @@ public final class EtcdCluster implements AutoCloseable {
    */
   public static EtcdCluster start(
       Path directory, int members, Map<String, String> clientSettings, String... flags) {
-    EtcdCluster cluster = new EtcdCluster(directory, members, clientSettings, List.of(flags));
+    // etcd takes the last value of a repeated flag.
+    List<String> all = new ArrayList<>(members == 1 ? QUICK_ELECTION : List.of());
+    all.addAll(List.of(flags));
+    EtcdCluster cluster = new EtcdCluster(directory, members, clientSettings, all);
     try {
       cluster.restartAll(cluster.all());
       return cluster;
