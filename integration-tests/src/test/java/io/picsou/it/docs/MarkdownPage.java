@@ -20,6 +20,7 @@ final class MarkdownPage {
   private static final Pattern INLINE_CODE = Pattern.compile("`([^`]+)`");
   private static final Pattern LINK = Pattern.compile("\\[([^\\]]*)]\\(([^)\\s]+)\\)");
   private static final Pattern HEADING = Pattern.compile("#+\\s+(.*)");
+  private static final Pattern ANCHOR = Pattern.compile("<a id=\"([^\"]+)\">");
 
   private final Path file;
   private final List<String> prose = new ArrayList<>();
@@ -65,11 +66,12 @@ final class MarkdownPage {
     return LINK.matcher(String.join("\n", prose)).results().map(target).toList();
   }
 
-  /** The anchors that GitHub generates for the headings. */
+  /** The anchors that GitHub generates for the headings, and the explicit ones. */
   Set<String> anchors() {
     Set<String> anchors = new LinkedHashSet<>();
     Map<String, Integer> seen = new HashMap<>();
     for (String line : prose) {
+      ANCHOR.matcher(line).results().forEach(match -> anchors.add(match.group(1)));
       var heading = HEADING.matcher(line);
       if (heading.matches()) {
         String name = anchor(LINK.matcher(heading.group(1)).replaceAll("$1"));
