@@ -127,7 +127,21 @@ record Lifecycle(ConnectorRole role, LinkState state, Journal journal) {
     if (!journal.has(DELETE, role)) {
       return once(BACK_UP, settings).or(this::stop).or(() -> once(DELETE));
     }
-    return once(RESTORE, settings).or(() -> once(DELETE_BACKUP)).or(() -> once(RESUME));
+    return once(RESTORE, settings)
+        .or(() -> after(RESTORE).awaitListing())
+        .or(() -> once(DELETE_BACKUP))
+        .or(() -> once(RESUME));
+  }
+
+  /** A worker does not forward a resume, and rejects it until it has read the creation itself. */
+  private Optional<Action> awaitListing() {
+    if (connector() != null) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        journal.hasLasted(state.changeTimeout())
+            ? deleted(role)
+            : new Wait("the workers to list the connectors"));
   }
 
   private Optional<Action> deleteBackup() {

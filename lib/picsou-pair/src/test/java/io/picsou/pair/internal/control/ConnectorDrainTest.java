@@ -125,6 +125,16 @@ class ConnectorDrainTest {
   }
 
   @Test
+  void aRecreatedSinkIsResumedOnceItsWorkerListsIt() throws InterruptedException {
+    inject(Fault.LOST_TASKS);
+    inject(Fault.LOST_INSTANCE);
+    model.delayListing(Duration.ofSeconds(2));
+
+    assertThat(drain()).isEqualTo(Action.REACHED);
+    assertThat(model.output()).noneMatch(line -> line.contains("404"));
+  }
+
+  @Test
   void offsetsRevealAStalledSinkOfOldPlugins() throws InterruptedException {
     inject(Fault.OLD_PLUGINS);
     inject(Fault.STALLED_SINK);

@@ -86,6 +86,10 @@ final class LinkModel implements Standby {
   /** The requests that need Connect's leader or its config topic. */
   private final List<String> slowRequests = new ArrayList<>();
 
+  /** When the workers first know of a connector that was created. */
+  private final Map<ConnectorRole, Duration> listedAt = new EnumMap<>(ConnectorRole.class);
+
+  private Duration listingDelay = Duration.ZERO;
   private boolean canReport = true;
   private boolean hasMetrics = true;
   private boolean hasHeartbeats;
@@ -184,6 +188,14 @@ final class LinkModel implements Standby {
 
   void forbid(String method) {
     forbiddenMethod = method;
+  }
+
+  void delayListing(Duration delay) {
+    listingDelay = delay;
+  }
+
+  private boolean isUnlisted(ConnectorRole role) {
+    return now().compareTo(listedAt.getOrDefault(role, Duration.ZERO)) < 0;
   }
 
   void useOldPlugins() {
@@ -401,6 +413,9 @@ final class LinkModel implements Standby {
         continue;
       }
       slowRequests.add(request.toString());
+      if (request.path().endsWith("/resume") && isUnlisted(role)) {
+        return new RestResponse(404, "Unknown connector");
+      }
       if (request.path().endsWith("/restart")) {
         return isOrphaned(role)
             ? new RestResponse(409, "no known leader URL")
@@ -446,6 +461,9 @@ final class LinkModel implements Standby {
                   unassigned.contains(role) ? List.of(Map.of("state", "UNASSIGNED")) : tasks);
           all.put(link.name(role), Map.of("info", Map.of("config", config), "status", status));
         });
+    listedAt.keySet().stream()
+        .filter(this::isUnlisted)
+        .forEach(role -> all.remove(link.name(role)));
     deleted.forEach(role -> all.remove(link.name(role)));
     backups.forEach((name, config) -> all.put(name, Map.of("info", Map.of("config", config))));
     return all;
@@ -474,6 +492,7 @@ final class LinkModel implements Standby {
       }
       case "POST" -> {
         deleted.remove(role);
+        listedAt.put(role, now().plus(listingDelay));
         change(role, "config", body.path("config"));
       }
       case "config" ->
