@@ -2,6 +2,7 @@ package io.picsou.cli;
 
 import io.picsou.cli.process.ErrorReport;
 import io.picsou.cli.process.Interruption;
+import io.picsou.cli.process.SettingWarnings;
 import io.picsou.cli.process.StopConditions;
 import io.picsou.runner.ConnectorFile;
 import io.picsou.runner.InvalidConfigurationException;
@@ -124,6 +125,7 @@ final class RunCommand implements Callable<Integer> {
     for (Path file : files) {
       try {
         read.add(ConnectorFile.read(file));
+        SettingWarnings.print(file, spec.commandLine().getErr());
       } catch (InvalidConfigurationException e) {
         problems.add(e.getMessage());
       }

@@ -6,6 +6,7 @@ import io.picsou.rsm.etcd.internal.config.EtcdEndpoint;
 import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.transport.settings.SettingList;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -146,6 +147,11 @@ public final class EtcdConfig {
   /** Returns a factory for https connections to a host that do not use gRPC. */
   public SSLSocketFactory sslSocketFactory(String host) {
     return tls.socketFactory(host);
+  }
+
+  /** Returns the chain of the client certificate, which is empty if there is none. */
+  public List<X509Certificate> clientCertificates() {
+    return tls.clientCertificates();
   }
 
   /** Returns the value of a setting in milliseconds. */

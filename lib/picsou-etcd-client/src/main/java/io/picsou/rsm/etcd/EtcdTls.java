@@ -60,6 +60,11 @@ final class EtcdTls {
     files = loader.reloading(() -> new Content(loader.trusted(), loader.own()));
   }
 
+  List<X509Certificate> clientCertificates() {
+    OwnCertificate own = files.get().own();
+    return own == null ? List.of() : List.of(own.chain());
+  }
+
   private static PemFile file(AbstractConfig config, String key) {
     String path = config.getString(key);
     return path.isEmpty() ? null : new PemFile(key, Path.of(path));

@@ -1,6 +1,7 @@
 package io.picsou.cli.connect;
 
 import io.picsou.cli.process.RestLogin;
+import io.picsou.pair.internal.check.ExpiryCheck;
 import io.picsou.pair.internal.check.Finding;
 import io.picsou.pair.internal.check.Preflight;
 import io.picsou.pair.internal.control.LinkPaths;
@@ -15,6 +16,7 @@ import io.picsou.pair.internal.progress.ProgressOutput;
 import io.picsou.pair.internal.rest.RegisteredConnector;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
@@ -75,6 +77,13 @@ final class CheckCommand implements Callable<Integer> {
       risks.addAll(new Placement(link, found, LinkPaths.UNKNOWN).risks());
     }
     preflight.findings().forEach(out::println);
+    ExpiryCheck expiry = new ExpiryCheck(Instant.now());
+    for (Side side : pair.sides()) {
+      expiry.ofFiles(pair, side).forEach(out::println);
+      if (preflight.sidesWithWorkers().contains(side)) {
+        expiry.ofWorkers(side, workers.at(side)).forEach(out::println);
+      }
+    }
     risks.forEach(risk -> out.println(new Finding(Finding.Level.WARNING, risk.text())));
     out.flush();
     boolean failed = preflight.findings().stream().anyMatch(Finding::isError);

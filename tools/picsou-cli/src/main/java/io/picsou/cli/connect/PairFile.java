@@ -1,8 +1,11 @@
 package io.picsou.cli.connect;
 
+import io.picsou.cli.process.SettingWarnings;
 import io.picsou.pair.internal.model.Pair;
 import java.nio.file.Path;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 /** The first parameter of all commands that change connectors. */
 final class PairFile {
@@ -12,7 +15,12 @@ final class PairFile {
       description = "Properties file that describes the two sides.")
   private Path file;
 
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
   Pair read() {
-    return Pair.read(file);
+    Pair pair = Pair.read(file);
+    SettingWarnings.print(file, spec.commandLine().getErr());
+    return pair;
   }
 }

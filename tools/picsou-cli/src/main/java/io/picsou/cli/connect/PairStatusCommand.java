@@ -4,7 +4,10 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.picsou.cli.process.RestLogin;
 import io.picsou.cli.status.PairReport;
 import io.picsou.cli.status.ParallelQuery;
+import io.picsou.pair.internal.check.ExpiryCheck;
+import io.picsou.pair.internal.check.Finding;
 import io.picsou.pair.internal.check.SplitCheck;
+import io.picsou.pair.internal.check.StandbyCheck;
 import io.picsou.pair.internal.control.LinkPaths;
 import io.picsou.pair.internal.control.PairSession;
 import io.picsou.pair.internal.control.Placement;
@@ -22,6 +25,7 @@ import io.picsou.rsm.etcd.internal.failover.StandbyHistory;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -204,7 +208,7 @@ final class PairStatusCommand implements Callable<Integer> {
           primaries.isEmpty()
               ? "No side records a primary. Start the pair, or repeat an interrupted failover."
               : "Both sides claim to be the primary, which is a split brain.");
-      return new PairReport(null, null, null, null, null, problems, List.of());
+      return new PairReport(null, null, null, null, null, problems, List.of(), List.of());
     }
     PairLink link = linkFrom(pair, primaries.get(0));
     SiteStatus copy = sites.get(link.to());
@@ -238,7 +242,34 @@ final class PairStatusCommand implements Callable<Integer> {
         Stream.concat(
                 placement.risks().stream().map(Placement.Risk::text),
                 placement.missingReports().stream())
-            .toList());
+            .toList(),
+        askWarnings(link, clusters, sites.size() == 2));
+  }
+
+  /** Asks only the servers that have answered. A check that fails does not affect the exit code. */
+  private List<String> askWarnings(
+      PairLink link, Map<Side, ConnectCluster> clusters, boolean etcdAnswers)
+      throws InterruptedException {
+    ExpiryCheck expiry = new ExpiryCheck(Instant.now());
+    Map<String, Callable<List<Finding>>> queries = new LinkedHashMap<>();
+    for (Side side : link.pair().sides()) {
+      queries.put("The files of " + side, () -> expiry.ofFiles(link.pair(), side));
+      if (clusters.containsKey(side)) {
+        queries.put("The workers of " + side, () -> expiry.ofWorkers(side, clusters.get(side)));
+      }
+    }
+    if (etcdAnswers) {
+      queries.put(
+          "The etcd clusters",
+          () -> {
+            try (PairSession session = open(link.pair(), login.security())) {
+              session.contactEtcd();
+              return new StandbyCheck(link, session::etcd).authentication();
+            }
+          });
+    }
+    return new ParallelQuery(Duration.ofSeconds(timeoutSeconds))
+        .run(queries).stream().map(Finding::text).toList();
   }
 
   /** Workers that do not report on their receivers leave the paths unknown, which is no problem. */

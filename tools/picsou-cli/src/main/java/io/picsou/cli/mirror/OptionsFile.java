@@ -1,5 +1,6 @@
 package io.picsou.cli.mirror;
 
+import io.picsou.cli.process.SettingWarnings;
 import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.runner.TextFile;
 import java.nio.file.Path;
@@ -35,6 +36,7 @@ public final class OptionsFile implements IParameterPreprocessor {
     }
     String file = arguments.pop();
     Properties given = read(command, file);
+    SettingWarnings.print(Path.of(file), command.commandLine().getErr());
     Set<String> known =
         command.optionsMap().keySet().stream()
             .filter(name -> name.startsWith("--"))

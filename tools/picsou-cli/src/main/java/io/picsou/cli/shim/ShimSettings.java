@@ -1,5 +1,6 @@
 package io.picsou.cli.shim;
 
+import io.picsou.cli.process.SettingWarnings;
 import io.picsou.runner.ConnectorFile;
 import io.picsou.runner.InvalidConfigurationException;
 import java.nio.file.Path;
@@ -9,7 +10,9 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigException;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that configure a shim, which is a producer or consumer of the Kafka baseline. */
 final class ShimSettings {
@@ -33,6 +36,9 @@ final class ShimSettings {
       description = "Override a setting in the file. May be repeated.")
   private Map<String, String> overrides = Map.of();
 
+  @Spec(Spec.Target.MIXEE)
+  private CommandSpec spec;
+
   /**
    * Merges and parses the settings. {@code --bootstrap} overrides {@code --set}, which overrides
    * the file.
@@ -42,6 +48,9 @@ final class ShimSettings {
   <S> S read(Function<Map<String, String>, S> parser) {
     ConnectorFile base =
         file == null ? new ConnectorFile("command line", Map.of()) : ConnectorFile.read(file);
+    if (file != null) {
+      SettingWarnings.print(file, spec.commandLine().getErr());
+    }
     Map<String, String> settings = new TreeMap<>(base.settings());
     settings.putAll(overrides);
     if (bootstrap != null) {

@@ -13,6 +13,7 @@ import java.util.stream.Stream;
  *
  * @param copiedPercent how much of an incomplete copy is done
  * @param risks one sentence for each worker whose loss would stop or pause the copy
+ * @param warnings dangers that do not affect replication yet
  */
 public record PairReport(
     String primary,
@@ -21,7 +22,8 @@ public record PairReport(
     Integer copiedPercent,
     Boolean survivesWorkerLoss,
     List<String> problems,
-    List<String> risks) {
+    List<String> risks,
+    List<String> warnings) {
   /** Returns what {@code picsou status} reports about connectors without their metrics. */
   public static List<String> problemsOf(Collection<RegisteredConnector> connectors) {
     List<String> problems = new ArrayList<>();
@@ -52,6 +54,7 @@ public record PairReport(
     }
     Stream.concat(problems.stream(), risks.stream())
         .forEach(each -> out.println("* " + StatusText.printable(each)));
+    warnings.forEach(each -> out.println("warning: " + StatusText.printable(each)));
     out.flush();
   }
 }

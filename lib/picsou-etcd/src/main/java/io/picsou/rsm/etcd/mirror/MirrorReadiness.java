@@ -17,8 +17,8 @@ final class MirrorReadiness implements AutoCloseable {
     this.context = context;
     this.source = new KvClient(settings.source().config(), Duration.ZERO);
     this.target = new KvClient(settings.target().config(), Duration.ZERO);
-    this.sourceStatus = new StatusPoller(source::status);
-    this.targetStatus = new StatusPoller(target::status);
+    this.sourceStatus = new StatusPoller(source);
+    this.targetStatus = new StatusPoller(target);
   }
 
   void update(RevisionGap gap) throws InterruptedException {

@@ -7,7 +7,6 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.failover.Probes;
-import io.picsou.rsm.etcd.internal.promotion.Promotion;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -34,9 +33,6 @@ final class EtcdCheck {
       } else {
         for (String prefix : link.prefixes().isEmpty() ? List.of("") : link.prefixes()) {
           Probes.write(etcd, prefix);
-        }
-        if (!Promotion.mayCompact(etcd)) {
-          findings.add(Finding.warning(side.name() + ": " + Promotion.MAY_NOT_COMPACT));
         }
       }
       findings.add(

@@ -56,6 +56,9 @@ public final class Preflight {
       attempt(() -> checkConnect(link, side));
       attempt(() -> findings.addAll(EtcdCheck.run(link, side, etcd.apply(side))));
     }
+    if (!unreachable) {
+      attempt(() -> findings.addAll(new StandbyCheck(link, etcd).run()));
+    }
     findings.addAll(LinkEndsCheck.findings(link));
     findings.addAll(new TlsCheck(link).run());
     WorkerCheck from = checked.get(link.from());

@@ -43,9 +43,14 @@ record TlsCheck(PairLink link) {
         : List.of(Finding.ok("neither side uses TLS, so the link is not encrypted"));
   }
 
+  /** Reads the certificate of an end, or returns null if it has none. */
+  OwnCertificate certificate(ConnectorRole end) {
+    return loader(end, TRUST_SETTING.asPredicate().negate()).own();
+  }
+
   private Finding check(ConnectorRole end, ConnectorRole peer) {
     try {
-      OwnCertificate own = loader(end, TRUST_SETTING.asPredicate().negate()).own();
+      OwnCertificate own = certificate(end);
       if (own == null) {
         return Finding.unknown(name(end) + ": the link certificate is empty on this machine");
       }

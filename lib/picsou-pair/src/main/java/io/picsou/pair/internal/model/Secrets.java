@@ -2,6 +2,10 @@ package io.picsou.pair.internal.model;
 
 import io.picsou.runner.InvalidConfigurationException;
 import java.io.IOException;
+import java.nio.charset.CharacterCodingException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -65,12 +69,27 @@ public final class Secrets {
         if (value != null) {
           return value;
         }
-      } catch (IOException | KafkaException e) {
+      } catch (IOException | KafkaException | IllegalArgumentException e) {
         problem += " (" + e.getMessage() + ")";
+      }
+      if (name.equals("file") && hasOtherEncoding(path)) {
+        throw new InvalidConfigurationException(
+            List.of(
+                "%s: %s has an encoding that Kafka cannot read. Save it as UTF-8, without a byte-order mark"
+                    .formatted(setting, path)));
       }
     }
     throw new InvalidConfigurationException(
         List.of("%s: %s. %s".formatted(setting, problem, remedy)));
+  }
+
+  private static boolean hasOtherEncoding(String file) {
+    try {
+      String text = Files.readString(Path.of(file));
+      return text.startsWith("\uFEFF") || text.contains("\0");
+    } catch (IOException | InvalidPathException e) {
+      return e instanceof CharacterCodingException;
+    }
   }
 
   /** Replaces the values of secret settings wherever they occur in a message. */

@@ -28,6 +28,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLSession;
 
 /**
  * The REST client for the workers of one Connect cluster, any of which serves any request. Every
@@ -137,6 +138,18 @@ public final class ConnectClient {
       throw new UnreachableException(String.join("; ", reasons), isTemporary);
     }
     return failure;
+  }
+
+  /** Returns the TLS session of a request to a worker. It sends nothing to one without https. */
+  public Optional<SSLSession> tlsSession(WorkerAddress worker)
+      throws IOException, InterruptedException {
+    return worker.base().getScheme().equals("https")
+        ? exchange(
+                URI.create(worker.base() + "/"),
+                Request.get("/"),
+                worker.login() == null ? login : worker.login())
+            .sslSession()
+        : Optional.empty();
   }
 
   private static String reason(WorkerAddress worker, String reason) {

@@ -7,6 +7,8 @@ import io.netty.pkitesting.X509Bundle;
 import io.picsou.pair.internal.model.Pair;
 import io.picsou.pair.internal.model.PairLink;
 import io.picsou.pair.internal.model.Side;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -77,5 +79,24 @@ class TlsCheckTest {
     b.put("picsou.ssl.keystore.location", "${vault:link:store}");
 
     assertThat(findings()).contains("unknown: a: ", "unknown: b: ");
+  }
+
+  @Test
+  void warnsThirtyDaysBeforeACertificateExpires() throws Exception {
+    Instant end = Instant.parse("2100-01-31T00:00:00Z");
+    secure(a, new CertificateBuilder().notAfter(end), authority());
+    Side side = new Side("a", a);
+    Pair pair = new Pair("pair", List.of(side, new Side("b", b)), Map.of());
+
+    assertThat(new ExpiryCheck(end.minus(Duration.ofDays(31))).ofFiles(pair, side)).isEmpty();
+    assertThat(new ExpiryCheck(end.minus(Duration.ofDays(29))).ofFiles(pair, side))
+        .singleElement()
+        .asString()
+        .startsWith("warning: a: the link certificate expires at " + end);
+    assertThat(new ExpiryCheck(end.plusSeconds(1)).ofFiles(pair, side))
+        .singleElement()
+        .asString()
+        .contains("expired at");
+    assertThat(new ExpiryCheck(end).ofFiles(pair, pair.other(side))).isEmpty();
   }
 }

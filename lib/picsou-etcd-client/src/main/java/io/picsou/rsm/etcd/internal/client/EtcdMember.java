@@ -6,6 +6,7 @@ import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
 import com.google.common.util.concurrent.SettableFuture;
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.ClusterGrpc;
 import io.etcd.jetcd.api.KVGrpc;
@@ -18,6 +19,7 @@ import io.etcd.jetcd.api.WatchGrpc;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
@@ -116,7 +118,10 @@ public final class EtcdMember implements AutoCloseable {
             .keepAliveTime(KEEP_ALIVE.toMillis(), TimeUnit.MILLISECONDS)
             .keepAliveTimeout(KEEP_ALIVE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
             .build();
-    this.credentials = config.user().isEmpty() ? null : login(config);
+    this.credentials =
+        config.user().isEmpty()
+            ? null
+            : new TokenCredentials(channel, loginRequest(config), requestTimeout);
   }
 
   /** Returns a new backoff for the retries of one request or watch. */
@@ -127,13 +132,32 @@ public final class EtcdMember implements AutoCloseable {
         config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT));
   }
 
-  private TokenCredentials login(EtcdConfig config) {
-    AuthenticateRequest login =
-        AuthenticateRequest.newBuilder()
-            .setName(config.user())
-            .setPassword(config.password().value())
-            .build();
-    return new TokenCredentials(channel, login, requestTimeout);
+  static AuthenticateRequest loginRequest(EtcdConfig config) {
+    return AuthenticateRequest.newBuilder()
+        .setName(config.user())
+        .setPassword(config.password().value())
+        .build();
+  }
+
+  /** Returns whether etcd checks this login, whatever the result is. */
+  ListenableFuture<Boolean> hasAuthentication(AuthenticateRequest login) {
+    return FluentFuture.from(
+            AuthGrpc.newFutureStub(channel)
+                .withDeadlineAfter(requestTimeout.toMillis(), TimeUnit.MILLISECONDS)
+                .authenticate(login))
+        .transform(response -> true, MoreExecutors.directExecutor())
+        .catching(
+            StatusRuntimeException.class,
+            failure -> {
+              if (EtcdErrors.authenticationIsOff(failure.getStatus())) {
+                return false;
+              }
+              if (EtcdErrors.contains(failure.getStatus(), "authentication failed")) {
+                return true;
+              }
+              throw failure;
+            },
+            MoreExecutors.directExecutor());
   }
 
   /** Returns a blocking key-value stub with the request timeout. */

@@ -3,6 +3,7 @@ package io.picsou.rsm.etcd.internal.client;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
+import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
@@ -20,6 +21,7 @@ import io.picsou.rsm.internal.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -44,6 +46,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   private static final long MIN_RESPONSE_ALLOWANCE = 100_000;
   private static final long MAX_RESPONSE_ALLOWANCE = 1_600_000;
 
+  private final EtcdConfig config;
   private final List<EtcdMember> members;
   private final boolean authenticates;
   private final Duration timeout;
@@ -75,6 +78,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
    * @param timeout how long one {@link #call} waits for a response
    */
   public KvClient(EtcdConfig config, Duration timeout) {
+    this.config = config;
     this.members = config.endpoints().stream().map(e -> new EtcdMember(config, e)).toList();
     this.authenticates = !config.user().isEmpty();
     this.timeout = timeout;
@@ -152,6 +156,27 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   public StatusResponse status() throws InterruptedException {
     StatusRequest request = StatusRequest.getDefaultInstance();
     return call("reading the status", request, member -> member.maintenanceAsync().status(request));
+  }
+
+  /** Reads the metrics of the current member on another thread, without retries. */
+  public CompletableFuture<MemberMetrics> metrics() {
+    String url = config.endpoints().get(currentMember);
+    return CompletableFuture.supplyAsync(
+        () -> MemberMetrics.read(config, url),
+        task -> {
+          Thread thread = new Thread(task, "picsou-etcd-metrics");
+          thread.setDaemon(true);
+          thread.start();
+        });
+  }
+
+  /**
+   * Returns whether the cluster has authentication enabled. etcd 3.4 reveals that only to a login.
+   */
+  public boolean hasAuthentication() throws InterruptedException {
+    AuthenticateRequest login =
+        authenticates ? EtcdMember.loginRequest(config) : AuthenticateRequest.getDefaultInstance();
+    return call("logging in", login, member -> member.hasAuthentication(login));
   }
 
   /**

@@ -396,7 +396,7 @@ record Explanations(Site source, Site target, Operator operator) {
   /** Describes a step while it runs, for {@link Operator#beginStep}. */
   String activity(Step step) {
     if (step instanceof Step.RemoveConnectors) {
-      return "removing the old connectors";
+      return "removing any old connectors";
     } else if (step instanceof Step.CreateConnectors || step instanceof Step.ResumeConnectors) {
       return "starting the connectors";
     } else if (step instanceof Step.Seed || step instanceof Step.Rejoin) {

@@ -21,6 +21,11 @@ public final class Probes {
     return etcd.range("reading the cluster ID", request).getHeader().getClusterId();
   }
 
+  public static long revision(KvClient etcd) throws InterruptedException {
+    RangeRequest request = RangeRequest.newBuilder().setKey(KEY).setCountOnly(true).build();
+    return etcd.range("reading the revision", request).getHeader().getRevision();
+  }
+
   public static long count(KvClient etcd, String what, String prefix) throws InterruptedException {
     return etcd.range(what, interval(prefix).request().setCountOnly(true).build()).getCount();
   }

@@ -266,6 +266,10 @@ final class PromotionPlan {
   /** Returns what the operator has to do, because the promotion cannot. */
   List<String> warnings() throws InterruptedException {
     List<String> warnings = new ArrayList<>();
+    if (storage.hidesAlarms()) {
+      warnings.add(
+          "warning: This user may not list the alarms of the standby. Run `etcdctl alarm list` there as root, because a promotion fails during an alarm.");
+    }
     if (!skips(Skip.COMPACTION) && !compaction().isAllowed() && !compaction().isUnnecessary()) {
       warnings.add("warning: " + Promotion.MAY_NOT_COMPACT);
     }

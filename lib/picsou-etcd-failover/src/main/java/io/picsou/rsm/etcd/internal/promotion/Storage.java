@@ -1,10 +1,14 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
+import static com.google.common.util.concurrent.MoreExecutors.directExecutor;
+
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
+import io.etcd.jetcd.api.AlarmRequest;
 import io.etcd.jetcd.api.StatusRequest;
 import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
 import io.picsou.rsm.etcd.internal.client.MemberMetrics;
@@ -16,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * The database of the member that has the least room. Any member that exceeds its quota raises an
@@ -25,8 +30,10 @@ import java.util.concurrent.TimeoutException;
  * @param usedBytes the part of the file that is in use. etcd fills the rest before the file grows
  * @param quotaBytes 0 if it is unknown, and negative if it is disabled
  * @param alarms the active alarms of the cluster
+ * @param hidesAlarms whether this user may not list them
  */
-record Storage(long fileBytes, long usedBytes, long quotaBytes, List<String> alarms) {
+record Storage(
+    long fileBytes, long usedBytes, long quotaBytes, List<String> alarms, boolean hidesAlarms) {
   /** etcd adds the size of a request to that of the file before it compares with the quota. */
   private static final long HEADROOM_BYTES = 256 << 10;
 
@@ -41,7 +48,8 @@ record Storage(long fileBytes, long usedBytes, long quotaBytes, List<String> ala
   /** How long to wait for the other members when one has answered. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
-  private record Answer(String url, StatusResponse status) {}
+  /** The alarms are null if the member does not list them for this user. */
+  private record Answer(String url, StatusResponse status, List<String> alarms) {}
 
   /** Asks all members in the settings. Those that do not answer are left out. */
   static Storage read(EtcdConfig config) throws InterruptedException {
@@ -51,74 +59,101 @@ record Storage(long fileBytes, long usedBytes, long quotaBytes, List<String> ala
             Comparator.comparing((Storage each) -> each.alarms.isEmpty())
                 .thenComparing(each -> !each.isKnown())
                 .thenComparingLong(Storage::room))
-        .orElse(new Storage(0, 0, 0, List.of()));
+        .orElse(new Storage(0, 0, 0, List.of(), /* hidesAlarms= */ false));
   }
 
   private static List<Answer> answers(EtcdConfig config) throws InterruptedException {
     List<EtcdMember> members =
         config.endpoints().stream().map(url -> new EtcdMember(config, url)).toList();
     try {
-      List<ListenableFuture<StatusResponse>> requests =
-          members.stream()
-              .map(member -> member.maintenanceAsync().status(StatusRequest.getDefaultInstance()))
-              .toList();
-      awaitAnswers(requests);
-      List<Answer> answers = new ArrayList<>();
-      for (int i = 0; i < members.size(); i++) {
-        StatusResponse status = status(requests.get(i));
-        if (status != null) {
-          answers.add(new Answer(config.endpoints().get(i), status));
-        }
-      }
-      return answers;
+      List<ListenableFuture<Answer>> requests = members.stream().map(Storage::ask).toList();
+      return awaitAnswers(requests);
     } finally {
       members.forEach(EtcdMember::close);
     }
   }
 
   /** Waits for the first answer until the deadline of the requests, and briefly for later ones. */
-  private static void awaitAnswers(List<ListenableFuture<StatusResponse>> requests)
+  private static List<Answer> awaitAnswers(List<ListenableFuture<Answer>> requests)
       throws InterruptedException {
-    boolean answered = false;
-    for (ListenableFuture<StatusResponse> next : Futures.inCompletionOrder(requests)) {
+    List<Answer> answers = new ArrayList<>();
+    for (ListenableFuture<Answer> next : Futures.inCompletionOrder(requests)) {
       try {
-        next.get((answered ? GRACE : Promotion.TIMEOUT).toMillis(), TimeUnit.MILLISECONDS);
-        answered = true;
+        answers.add(
+            next.get(
+                (answers.isEmpty() ? Promotion.TIMEOUT : GRACE).toMillis(), TimeUnit.MILLISECONDS));
       } catch (ExecutionException e) {
         // Another member may still answer.
       } catch (TimeoutException e) {
-        return;
+        break;
       }
     }
+    return answers;
   }
 
-  /** Returns null if there is no answer. etcd 3.6.0 to 3.6.11 give their status only to root. */
-  private static StatusResponse status(ListenableFuture<StatusResponse> request) {
-    try {
-      return request.isDone() ? Futures.getDone(request) : null;
-    } catch (ExecutionException e) {
-      boolean denied = Status.fromThrowable(e).getCode() == Status.Code.PERMISSION_DENIED;
-      return denied ? StatusResponse.getDefaultInstance() : null;
-    }
+  /** etcd 3.4.42 to 3.4.45, 3.5.28 to 3.5.31 and 3.6.0 to 3.6.11 give their status only to root. */
+  private static ListenableFuture<Answer> ask(EtcdMember member) {
+    return ifDenied(
+        Futures.transform(
+            member.maintenanceAsync().status(StatusRequest.getDefaultInstance()),
+            status -> new Answer(member.toString(), status, alarmsOf(status)),
+            directExecutor()),
+        () ->
+            Futures.transform(
+                listAlarms(member),
+                alarms ->
+                    new Answer(member.toString(), StatusResponse.getDefaultInstance(), alarms),
+                directExecutor()));
+  }
+
+  /** This needs root only in etcd 3.4.42, 3.5.28 and 3.6.9. */
+  private static ListenableFuture<List<String>> listAlarms(EtcdMember member) {
+    AlarmRequest request =
+        AlarmRequest.newBuilder().setAction(AlarmRequest.AlarmAction.GET).build();
+    return ifDenied(
+        Futures.transform(
+            member.maintenanceAsync().alarm(request),
+            response ->
+                response.getAlarmsList().stream()
+                    .map(each -> each.getAlarm().name())
+                    .distinct()
+                    .toList(),
+            directExecutor()),
+        () -> Futures.immediateFuture(null));
+  }
+
+  private static <T> ListenableFuture<T> ifDenied(
+      ListenableFuture<T> request, Supplier<ListenableFuture<T>> fallback) {
+    return Futures.catchingAsync(
+        request,
+        StatusRuntimeException.class,
+        e -> e.getStatus().getCode() == Status.Code.PERMISSION_DENIED ? fallback.get() : request,
+        directExecutor());
+  }
+
+  private static List<String> alarmsOf(StatusResponse status) {
+    return status.getErrorsList().stream()
+        .filter(error -> error.contains("alarm:"))
+        .map(error -> error.substring(error.lastIndexOf(':') + 1).strip())
+        .distinct()
+        .toList();
   }
 
   private static Storage of(EtcdConfig config, Answer answer) {
     StatusResponse status = answer.status();
-    List<String> alarms =
-        status.getErrorsList().stream()
-            .filter(error -> error.contains("alarm:"))
-            .map(error -> error.substring(error.lastIndexOf(':') + 1).strip())
-            .distinct()
-            .toList();
+    boolean hidesAlarms = answer.alarms() == null;
+    List<String> alarms = hidesAlarms ? List.of() : answer.alarms();
     if (Quota.of(status) != 0) {
-      return new Storage(status.getDbSize(), status.getDbSizeInUse(), Quota.of(status), alarms);
+      return new Storage(
+          status.getDbSize(), status.getDbSizeInUse(), Quota.of(status), alarms, hidesAlarms);
     }
     MemberMetrics metrics = MemberMetrics.read(config, answer.url());
     return new Storage(
         metrics.gauge("etcd_mvcc_db_total_size_in_bytes"),
         metrics.gauge("etcd_mvcc_db_total_size_in_use_in_bytes"),
         metrics.gauge("etcd_server_quota_backend_bytes"),
-        alarms);
+        alarms,
+        hidesAlarms);
   }
 
   boolean isKnown() {

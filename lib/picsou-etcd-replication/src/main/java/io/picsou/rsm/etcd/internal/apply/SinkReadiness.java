@@ -26,7 +26,7 @@ public final class SinkReadiness implements AutoCloseable {
 
   public SinkReadiness(EtcdConfig config, String log) {
     this.target = new KvClient(config, Duration.ZERO);
-    this.status = new StatusPoller(target::status);
+    this.status = new StatusPoller(target);
     this.monitor = new StandbyMonitor(text -> LOG.warn("etcd {}, log {}: {}", target, log, text));
   }
 

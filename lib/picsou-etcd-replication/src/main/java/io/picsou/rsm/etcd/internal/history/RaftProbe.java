@@ -45,8 +45,8 @@ public final class RaftProbe {
   /**
    * Takes a sample. After a retriable exception, repeat the call.
    *
-   * @return null if the cluster does not report its Raft index. etcd 3.6.0 to 3.6.11 report it only
-   *     to root
+   * @return null if the cluster does not report its Raft index. Some releases of etcd report it
+   *     only to root
    */
   public RaftSample sample() throws InterruptedException {
     try {

@@ -72,7 +72,7 @@ final class SourceMetadataPublisher {
   SourceMetadataPublisher(KvClient source, String appliedPrefix, String logName) {
     this.source = source;
     this.leases = new LeaseClient(source);
-    this.status = new StatusPoller(source::status);
+    this.status = new StatusPoller(source);
     this.logName = logName;
     this.ttlKey = new SinkKeys(appliedPrefix, logName).ttls();
     this.sizeKey = ByteString.copyFromUtf8(appliedPrefix + "size/" + logName);

@@ -2,7 +2,10 @@ package io.picsou.rsm.etcd.internal.readiness;
 
 import io.etcd.jetcd.api.StatusResponse;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.client.MemberMetrics;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -11,22 +14,19 @@ public final class StatusPoller {
   private static final Logger LOG = LoggerFactory.getLogger(StatusPoller.class);
   private static final long INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
 
-  /** How long to wait after a refused request. etcd 3.6 may refuse it for users other than root. */
+  /** How long to wait after a refused request. Some releases of etcd answer only root. */
   private static final long REFUSED_NANOS = Duration.ofMinutes(10).toNanos();
 
-  private final Request request;
+  private final KvClient etcd;
   private StatusResponse latest = StatusResponse.getDefaultInstance();
+
+  /** The pending substitute for a refused status, or null. */
+  private CompletableFuture<MemberMetrics> metrics;
+
   private long dueNanos = System.nanoTime();
 
-  /** Asks for the status. After a retriable exception, the next call resumes the request. */
-  @FunctionalInterface
-  public interface Request {
-    /** Sends the request. */
-    StatusResponse send() throws InterruptedException;
-  }
-
-  public StatusPoller(Request request) {
-    this.request = request;
+  public StatusPoller(KvClient etcd) {
+    this.etcd = etcd;
   }
 
   /**
@@ -37,14 +37,24 @@ public final class StatusPoller {
     long now = System.nanoTime();
     if (now - dueNanos >= 0) {
       try {
-        latest = request.send();
+        latest = etcd.status();
         dueNanos = now + INTERVAL_NANOS;
       } catch (RsmException e) {
         if (!e.retriable()) {
-          LOG.info("The size of the database is unknown: {}", e.getMessage());
+          LOG.info("Only etcd's metrics can give the size of the database: {}", e.getMessage());
+          metrics = etcd.metrics();
           dueNanos = now + REFUSED_NANOS;
         }
       }
+    }
+    if (metrics != null && metrics.isDone()) {
+      MemberMetrics page = metrics.exceptionally(failure -> new MemberMetrics("")).join();
+      metrics = null;
+      latest =
+          StatusResponse.newBuilder()
+              .setDbSize(page.gauge("etcd_mvcc_db_total_size_in_bytes"))
+              .setDbSizeInUse(page.gauge("etcd_mvcc_db_total_size_in_use_in_bytes"))
+              .build();
     }
     return latest;
   }

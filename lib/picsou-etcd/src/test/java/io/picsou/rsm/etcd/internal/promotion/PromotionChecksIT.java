@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
+import io.etcd.jetcd.api.AlarmRequest;
+import io.etcd.jetcd.api.AlarmType;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdClient;
@@ -13,10 +15,13 @@ import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.TestCertificate;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.client.MemberMetrics;
+import io.picsou.rsm.etcd.internal.readiness.StatusPoller;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -288,6 +293,28 @@ class PromotionChecksIT {
     }
     assertPromotes(standby);
     assertThat(output).last().asString().startsWith(denied ? "Verified" : "Compacted");
+  }
+
+  /** Some releases of etcd give their status only to root. */
+  @Test
+  void aUserWhoIsNotRootSeesTheSizeAndTheAlarms() throws Exception {
+    start();
+    addLeased(APP, 2, 1, 600);
+    addGuest(List.of(APP, "picsou/mirror/"), List.of());
+    Standby standby = standby(APP, GUEST);
+    try (KvClient guest = new KvClient(standby.config(), Duration.ZERO)) {
+      StatusPoller status = new StatusPoller(guest);
+      await().until(() -> status.poll().getDbSizeInUse() > 0);
+    }
+    AlarmRequest alarm =
+        AlarmRequest.newBuilder()
+            .setAction(AlarmRequest.AlarmAction.ACTIVATE)
+            .setMemberID(1)
+            .setAlarm(AlarmType.NOSPACE)
+            .build();
+    client.member().maintenanceAsync().alarm(alarm).get();
+
+    assertRefused(standby, "the alarm NOSPACE");
   }
 
   @Test
