@@ -21,10 +21,11 @@ fi
 cd -- "$1"
 STORE_PASSWORD=$("$scripts/read-secret.sh" secrets.properties store.password)
 export STORE_PASSWORD
+new_key=(-newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -pkeyopt ec_param_enc:named_curve -nodes)
 
 # authority NAME STORE... creates a certificate authority, and adds it to trust stores.
 authority() {
-  openssl req -x509 -newkey rsa:3072 -nodes -days 3650 -subj "/CN=picsou-$1" -keyout "$1.key" -out "$1.pem"
+  openssl req -x509 "${new_key[@]}" -days 3650 -subj "/CN=picsou-$1" -keyout "$1.key" -out "$1.pem"
   for store in "${@:2}"; do
     keytool -importcert -noprompt -alias "$1" -file "$1.pem" -keystore "$store" -storepass:env STORE_PASSWORD
   done
@@ -33,7 +34,7 @@ authority() {
 # request NAME EXTENSION creates a key, and what renew-certificates.sh needs to certify it.
 request() {
   echo "$2" >"$1.ext"
-  openssl req -newkey rsa:3072 -nodes -subj "/CN=$1" -keyout "$1.key" -out "$1.csr"
+  openssl req "${new_key[@]}" -subj "/CN=$1" -keyout "$1.key" -out "$1.csr"
 }
 
 # A link's certificate names one replica per etcd member.

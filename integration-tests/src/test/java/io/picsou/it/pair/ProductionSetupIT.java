@@ -1,19 +1,28 @@
 package io.picsou.it.pair;
 
+import static io.picsou.it.pair.PairFixture.PREFIX;
 import static io.picsou.it.pair.PairFixture.connect;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.picsou.it.fixtures.RepeatedAction;
 import io.picsou.it.fixtures.TestFiles;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.Etcdctl;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.TopicDescription;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -25,70 +34,173 @@ class ProductionSetupIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final long BUMP = 1_000_000_000_000L;
 
+  private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
+  private ProductionSites sites;
+  private Path pair;
+
+  /** Both are null while the clients are stopped. */
+  private EtcdClient application;
+
+  private RepeatedAction writes;
+
+  @BeforeEach
+  void createSites() {
+    sites = new ProductionSites(WORK);
+  }
+
+  @AfterEach
+  void stop() throws IOException {
+    try {
+      stopClients();
+    } finally {
+      sites.close();
+    }
+  }
+
   @Test
-  void theFilesPassTheCheckStartAndSwitch() throws Exception {
+  void theGuideLeadsThroughASwitchABumpAndASwitchBack() throws Exception {
     assertThat(Etcdctl.canBumpRevision())
         .as("-Dpicsou.etcd names the folder that scripts/install-newer-etcd.sh prints")
         .isTrue();
-    try (ProductionSites sites = new ProductionSites(WORK)) {
-      sites.createSecrets();
-      EtcdCluster a = sites.startEtcd("a");
-      EtcdCluster b = sites.startEtcd("b");
-      bump(b, BUMP);
-      sites.createUser(a);
-      sites.createUser(b);
-      sites.startBrokers();
-      sites.startWorkers();
-      Path pair = sites.writePairFile();
-      PairFixture.put(a, "app/order", "paid");
+    sites.createSecrets();
+    EtcdCluster a = sites.startEtcd("a");
+    EtcdCluster b = sites.startEtcd("b");
+    bump(b, BUMP);
+    Etcdctl.enableAuthentication(a);
+    Etcdctl.addUser(a, "app", List.of(PREFIX), List.of());
+    Etcdctl.addUser(b, "app", List.of(), List.of(PREFIX));
+    sites.createUser(a);
+    sites.createUser(b);
+    sites.startBrokers();
+    sites.startWorkers();
+    pair = sites.writePairFile();
+    assertThat(sites.admits("operator")).isTrue();
+    for (String other : List.of("a", "b", "rest-b")) {
+      assertThat(sites.admits(other)).as(other).isFalse();
+    }
 
-      assertThat(connect(pair, 0, "check"))
-          .contains(
-              "ok: a: the link certificate works in both directions",
-              "ok: b: the link certificate works in both directions",
-              "ok: b: etcd grants the permissions of a target");
-      connect(pair, 0, "start", "a", "b");
-      awaitOrder(b, "paid");
-      await()
-          .atMost(TIMEOUT)
-          .pollInterval(Duration.ofSeconds(2))
-          .untilAsserted(
-              () -> assertThat(connect(pair, 0, "status")).contains("The copy of a in b is "));
-      assertReplicatedTopics(sites);
+    assertThat(connect(pair, 0, "check")).contains("warning: b: etcd has authentication disabled");
+    Etcdctl.enableAuthentication(b);
+    assertThat(run("check"))
+        .contains(
+            "ok: a: the link certificate works in both directions",
+            "ok: b: the link certificate works in both directions",
+            "ok: b: etcd grants the permissions of a target");
+    startClients(a);
+    assertThat(run("start", "a", "b")).doesNotContain("Next, bump");
+    awaitCopy(b);
+    assertReplicatedTopics();
 
-      connect(pair, 0, "failover", "b", "--dry-run");
-      assertThat(connect(pair, 0, "failover", "b"))
-          .contains("Clients may write to b now.")
-          .doesNotContain("raising the revision");
-      PairFixture.put(b, "app/order", "shipped");
-      awaitOrder(a, "shipped");
+    switchTo("b", a, b);
+    bump(a, 2 * BUMP);
+    awaitCopy(a);
 
-      bump(a, 2 * BUMP);
-      PairFixture.put(b, "app/order", "delivered");
-      awaitOrder(a, "delivered");
-      connect(pair, 0, "failover", "a", "--dry-run");
+    switchTo("a", b, a);
+    bump(b, 2 * BUMP);
+    stopClients();
+    awaitCopy(b);
+    assertThat(PairFixture.content(a)).isEqualTo(acknowledged);
+
+    sites.shortenOperatorCertificate();
+    for (String command : List.of("check", "status")) {
+      assertThat(connect(pair, 0, command))
+          .contains("warning: a: the client certificate for the REST API expires");
+    }
+    sites.renewCertificates();
+    run("status");
+  }
+
+  /** Runs a command that must succeed without a warning. */
+  private String run(String command, String... arguments) {
+    return run(output -> {}, command, arguments);
+  }
+
+  private String run(Consumer<String> listener, String command, String... arguments) {
+    String output = connect(pair, listener, 0, command, arguments);
+    System.out.printf("$ %s %s%n%s", command, String.join(" ", arguments), output);
+    assertThat(output).doesNotContain("warning");
+    return output;
+  }
+
+  private void switchTo(String side, EtcdCluster from, EtcdCluster to) {
+    run("failover", side, "--dry-run");
+    Consumer<String> operator =
+        output -> {
+          if (output.contains("Clients may write")) {
+            if (writes == null) {
+              assertThat(PairFixture.content(to)).isEqualTo(acknowledged);
+              Etcdctl.grant(to, "app", "readwrite", PREFIX);
+              startClients(to);
+            }
+          } else if (output.contains("Stop all clients") && writes != null) {
+            stopClients();
+            Etcdctl.grant(from, "app", "read", PREFIX);
+          }
+        };
+    assertThat(run(operator, "failover", side))
+        .contains("stays a complete copy", "The switch is complete", " by " + 2 * BUMP)
+        .doesNotContain("raising the revision");
+    try (EtcdClient late = sites.application(from)) {
+      assertThatThrownBy(() -> late.put(PREFIX + "late", "1"))
+          .hasMessageContaining("permission denied");
     }
   }
 
-  private static void bump(EtcdCluster cluster, long revisions) {
-    Path backup = WORK.resolve(revisions + ".db");
-    Etcdctl.save(cluster, backup);
-    cluster.restore(backup, /* sameId= */ true, "--bump-revision=" + revisions, "--mark-compacted");
-    try (EtcdClient client = cluster.client(0)) {
-      assertThat(client.revision()).isGreaterThanOrEqualTo(revisions);
+  private void startClients(EtcdCluster primary) {
+    application = sites.application(primary);
+    writes =
+        new RepeatedAction(
+            Duration.ofMillis(200),
+            () -> {
+              String key = PREFIX + acknowledged.size();
+              // An election on a busy machine can fail a write.
+              await()
+                  .atMost(TIMEOUT)
+                  .ignoreExceptions()
+                  .until(() -> application.put(key, "paid") > 0);
+              acknowledged.put(key, "paid");
+            });
+  }
+
+  private void stopClients() {
+    if (writes != null) {
+      writes.close();
+      application.close();
+      writes = null;
+      application = null;
     }
   }
 
-  private static void awaitOrder(EtcdCluster cluster, String state) {
+  private void bump(EtcdCluster standby, long revisions) throws Exception {
+    Path snapshot = WORK.resolve("standby.db");
+    Etcdctl.save(standby, snapshot);
+    if (writes != null) {
+      // The restore takes this write from the standby, so the sink has to repeat it.
+      String later = PREFIX + (acknowledged.size() + 1);
+      await().atMost(TIMEOUT).until(() -> PairFixture.content(standby).containsKey(later));
+    }
+    int[] members = IntStream.range(0, standby.size()).toArray();
+    IntStream.of(members).forEach(standby::kill);
+    for (int member : members) {
+      new ProductionScripts(WORK).bumpMember(standby, member, snapshot, revisions);
+    }
+    standby.restartAll(members);
+  }
+
+  private void awaitCopy(EtcdCluster standby) {
+    Map<String, String> written = Map.copyOf(acknowledged);
     await()
         .atMost(TIMEOUT)
-        .pollDelay(Duration.ZERO)
-        .pollInterval(Duration.ofSeconds(1))
+        .pollInterval(Duration.ofSeconds(2))
         .untilAsserted(
-            () -> assertThat(PairFixture.content(cluster)).isEqualTo(Map.of("app/order", state)));
+            () -> {
+              assertThat(PairFixture.content(standby)).containsAllEntriesOf(written);
+              run("status");
+            });
+    run("verify");
   }
 
-  private static void assertReplicatedTopics(ProductionSites sites) throws Exception {
+  private void assertReplicatedTopics() throws Exception {
     try (Admin admin = sites.admin()) {
       List<String> names =
           admin.listTopics().names().get().stream()

@@ -8,11 +8,16 @@ import com.google.common.io.Closer;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.TestFiles;
 import io.picsou.local.LocalPorts;
+import io.picsou.pair.internal.rest.ConnectClient;
+import io.picsou.pair.internal.rest.RestSecurity;
+import io.picsou.pair.internal.rest.UnreachableException;
+import io.picsou.pair.internal.rest.WorkerAddress;
+import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
-import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.testkit.Host;
 import io.picsou.testkit.KafkaBrokers;
 import io.picsou.testkit.ServerProcess;
+import io.picsou.transport.settings.PemFile;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.Files;
@@ -31,7 +36,7 @@ import org.apache.kafka.clients.admin.Admin;
  * To fit a small machine, the sides share three brokers and three workers. Not thread-safe.
  */
 final class ProductionSites implements AutoCloseable {
-  private static final Path EXAMPLES = TestFiles.examples().resolve("production");
+
   private static final Duration TIMEOUT = Duration.ofMinutes(5);
   private static final String WORKER = "org.apache.kafka.connect.cli.ConnectDistributed";
 
@@ -39,18 +44,19 @@ final class ProductionSites implements AutoCloseable {
   private static final String SERVER_CERTIFICATES =
       """
       cd "$0"
-      openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=servers -keyout etcd-ca.key -out etcd-ca.pem
+      openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=servers -keyout etcd-ca.key -out etcd-ca.pem
       cp etcd-ca.pem kafka-ca.pem
       echo subjectAltName=IP:127.0.0.1,DNS:localhost >server.ext
       for name in server etcd-client root; do
-        openssl req -newkey rsa:2048 -nodes -subj /CN=$name -keyout $name.key -out $name.csr
-        openssl x509 -req -in $name.csr -CA etcd-ca.pem -CAkey etcd-ca.key -CAcreateserial -extfile server.ext -out $name.pem
+        openssl req -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -nodes -subj /CN=$name -keyout $name.key -out $name.csr
+        openssl x509 -req -in $name.csr -CA etcd-ca.pem -CAkey etcd-ca.key -CAcreateserial -days 365 -extfile server.ext -out $name.pem
       done
       openssl pkcs12 -export -in server.pem -inkey server.key -passout pass:secret -out server.p12
       """;
 
   private final Path directory;
   private final Path secrets;
+  private final ProductionScripts scripts;
   private final KafkaBrokers brokers;
   private final Closer servers = Closer.create();
 
@@ -59,6 +65,7 @@ final class ProductionSites implements AutoCloseable {
 
   ProductionSites(Path directory) {
     this.directory = directory;
+    scripts = new ProductionScripts(directory);
     secrets = directory.resolve("secrets");
     replacements.put("/etc/picsou", secrets.toString());
     brokers =
@@ -67,12 +74,57 @@ final class ProductionSites implements AutoCloseable {
   }
 
   void createSecrets() throws IOException, InterruptedException {
-    bash(
-        EXAMPLES.resolve("create-secrets.sh").toString(),
-        secrets.toString(),
-        "localhost",
-        "localhost");
-    bash("-ec", SERVER_CERTIFICATES, secrets.toString());
+    scripts.run("create-secrets.sh", secrets.toString(), "localhost", "localhost");
+    scripts.exec(List.of("bash", "-ec", SERVER_CERTIFICATES, secrets.toString()));
+  }
+
+  void shortenOperatorCertificate() throws IOException, InterruptedException {
+    String command =
+        "cd \"$0\"; openssl x509 -req -in operator.csr -CA operator-ca.pem -CAkey operator-ca.key -days 29 -out operator.pem";
+    scripts.exec(List.of("bash", "-ec", command, secrets.toString()));
+  }
+
+  void renewCertificates() throws IOException, InterruptedException {
+    scripts.run("renew-certificates.sh", secrets.toString());
+  }
+
+  /** Returns whether the REST API of site A serves a client with one of the certificates. */
+  boolean admits(String certificate) throws InterruptedException {
+    WorkerAddress worker =
+        WorkerAddress.parse("https://" + replacements.get("worker-a0.example.com:8083"));
+    RestSecurity login =
+        new RestSecurity(
+            null, pem("rest-ca.pem"), pem(certificate + ".pem"), pem(certificate + ".key"));
+    try {
+      return new ConnectClient(List.of(worker), login, TIMEOUT)
+          .send(ConnectClient.Request.get("/connectors"))
+          .isSuccess();
+    } catch (UnreachableException e) {
+      return false;
+    }
+  }
+
+  private PemFile pem(String name) {
+    return new PemFile(name, secrets.resolve(name));
+  }
+
+  /** Returns a client that logs in as the user {@code app}. */
+  EtcdClient application(EtcdCluster cluster) {
+    return new EtcdClient(
+        cluster.endpoint(0),
+        Map.of(
+            "etcd.ssl.ca.path",
+            secret("etcd-ca.pem"),
+            "etcd.ssl.certificate.path",
+            secret("etcd-client.pem"),
+            "etcd.ssl.key.path",
+            secret("etcd-client.key"),
+            "etcd.user",
+            "app",
+            "etcd.password",
+            "secret",
+            "etcd.request.timeout.ms",
+            "60000"));
   }
 
   /** Starts a side's cluster. Its own clients are root, by the name in their certificate. */
@@ -81,6 +133,7 @@ final class ProductionSites implements AutoCloseable {
         new ArrayList<>(
             List.of(
                 "--client-cert-auth",
+                "--bcrypt-cost=4",
                 "--trusted-ca-file=" + secret("etcd-ca.pem"),
                 "--cert-file=" + secret("server.pem"),
                 "--key-file=" + secret("server.key")));
@@ -104,9 +157,8 @@ final class ProductionSites implements AutoCloseable {
   }
 
   void createUser(EtcdCluster cluster) throws IOException, InterruptedException {
-    Etcdctl.enableAuthentication(cluster);
-    bash(
-        EXAMPLES.resolve("create-etcd-user.sh").toString(),
+    scripts.run(
+        "create-etcd-user.sh",
         secret("secrets.properties"),
         "--endpoints=" + cluster.endpoint(0),
         "--cacert=" + secret("etcd-ca.pem"),
@@ -205,7 +257,7 @@ final class ProductionSites implements AutoCloseable {
   }
 
   private Properties example(String name) throws IOException {
-    String text = Files.readString(EXAMPLES.resolve(name));
+    String text = Files.readString(ProductionScripts.EXAMPLES.resolve(name));
     for (Map.Entry<String, String> each : replacements.entrySet()) {
       text = text.replace(each.getKey(), each.getValue());
     }
@@ -223,18 +275,6 @@ final class ProductionSites implements AutoCloseable {
 
   private String secret(String name) {
     return secrets.resolve(name).toString();
-  }
-
-  private void bash(String... arguments) throws IOException, InterruptedException {
-    String path =
-        "PATH=%s:%s:%s"
-            .formatted(
-                EtcdCluster.program("etcdctl").getParent(),
-                Path.of(System.getProperty("java.home"), "bin"),
-                System.getenv("PATH"));
-    List<String> command = new ArrayList<>(List.of("env", path, "bash"));
-    command.addAll(List.of(arguments));
-    process("scripts").run(command, TIMEOUT);
   }
 
   private ServerProcess process(String name) {

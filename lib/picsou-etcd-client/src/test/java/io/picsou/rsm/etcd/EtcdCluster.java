@@ -247,6 +247,14 @@ public final class EtcdCluster implements AutoCloseable {
     restartAll(all());
   }
 
+  /** Returns the flags with which an operator restores a member, without a cluster token. */
+  public List<String> restoreFlags(int member) {
+    List<String> flags = new ArrayList<>(servers.identity(member, ""));
+    flags.remove("--initial-cluster-token=");
+    flags.add("--data-dir=" + data(member));
+    return flags;
+  }
+
   /** Deletes the data of all members, and starts an empty cluster at the same addresses. */
   public void wipe() {
     servers.close();

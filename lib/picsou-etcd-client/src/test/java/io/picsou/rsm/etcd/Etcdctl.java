@@ -48,7 +48,8 @@ public final class Etcdctl {
     ctl(cluster, "user", "grant-role", name, name);
   }
 
-  private static void grant(EtcdCluster cluster, String role, String right, String prefix) {
+  /** Replaces the permission of a role for a prefix. */
+  public static void grant(EtcdCluster cluster, String role, String right, String prefix) {
     ctl(cluster, "role", "grant-permission", "--prefix", role, right, prefix);
   }
 
