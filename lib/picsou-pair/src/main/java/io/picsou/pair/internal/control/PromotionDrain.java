@@ -87,8 +87,8 @@ final class PromotionDrain {
     session.drainRequests().withdraw();
     if (result.verdict() == Verdict.REACHED) {
       session.say(
-          "%s has applied everything that it has received, up to entry %d."
-              .formatted(link.to().name(), drain.reconciler().received()));
+          "%s has applied everything that it has received from %s."
+              .formatted(link.to().name(), link.from().name()));
     } else if (result.verdict() == Verdict.UNVERIFIED) {
       warnOfUnverifiedDrain(result.reason());
     } else if (allowIncomplete) {
