@@ -5,6 +5,7 @@ import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.ReplicaTasks;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.SettingsGroup;
+import io.picsou.connect.config.internal.OffsetLinkSetting;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
@@ -34,6 +35,8 @@ public final class EtcdSourceConnector extends AbstractSourceConnector {
   static final OffsetFormat OFFSETS =
       new OffsetFormat(
           Map.of(
+              OffsetLinkSetting.FIELD,
+              value -> value instanceof String,
               CLUSTER_ID,
               value -> value instanceof String,
               DIGEST,
@@ -48,7 +51,8 @@ public final class EtcdSourceConnector extends AbstractSourceConnector {
           new SettingsGroup(
               "etcd",
               EtcdConfig.defineReader(EtcdConfig.defineConnection(new ConfigDef())),
-              EtcdSourceConnector::check));
+              EtcdSourceConnector::check),
+          new SettingsGroup("Offsets", OffsetLinkSetting.define(new ConfigDef())));
 
   /** Called by the worker. */
   public EtcdSourceConnector() {

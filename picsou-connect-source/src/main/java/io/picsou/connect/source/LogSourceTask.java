@@ -5,6 +5,7 @@ import io.picsou.connect.config.ReplicaTasks;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.source.internal.records.OffsetFormat;
+import io.picsou.connect.source.internal.records.OffsetLink;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.RsmException;
@@ -54,6 +55,14 @@ abstract class LogSourceTask extends ReplicaSourceTask {
     return replica;
   }
 
+  /**
+   * Called after {@link #open} if the task has no offset, although a command or an earlier link has
+   * begun the log.
+   *
+   * @param baseRevision the revision after which a command has begun it, or 0
+   */
+  void onNewLink(long baseRevision) {}
+
   /** Called for each frame that was read, before {@link #offset} is called for its records. */
   void onRead(Frame frame) {}
 
@@ -90,12 +99,17 @@ abstract class LogSourceTask extends ReplicaSourceTask {
     AbstractConfig config = settings.parse(props);
     String rsm = config.getString(RsmSettings.ID);
     replica = ReplicaTasks.replica(props);
-    Map<String, Object> offset = offsets.stored(context, rsm, replica);
+    Map<String, Object> stored = offsets.stored(context, rsm, replica);
+    OffsetLink link = OffsetLink.of(config);
+    Map<String, Object> offset = link.resumeFrom(stored);
     last = OffsetFormat.sequence(offset);
     try {
       reader = open(config, offset);
     } catch (RsmException e) {
       throw TaskErrors.of(e, e.retriable());
+    }
+    if (last == 0 && (link.link().isManaged() || !offset.equals(stored))) {
+      onNewLink(link.link().baseRevision());
     }
     startWriting(config, props, rsm, replica);
     lastRead = last;

@@ -4,6 +4,7 @@ import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.ReplicaTasks;
 import io.picsou.connect.config.SettingsGroup;
+import io.picsou.connect.config.internal.OffsetLinkSetting;
 import io.picsou.connect.config.internal.PathReport;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.core.protocol.Side;
@@ -17,13 +18,15 @@ import org.apache.kafka.common.config.ConfigDef;
  * its topic partition in order.
  */
 public final class PicsouSourceConnector extends AbstractSourceConnector {
-  static final OffsetFormat OFFSETS = new OffsetFormat(Map.of());
+  static final OffsetFormat OFFSETS =
+      new OffsetFormat(Map.of(OffsetLinkSetting.FIELD, String.class::isInstance));
 
   static final ConnectorSettings SETTINGS =
       ConnectorSettings.of(
           RecordSettings.source(),
           new SettingsGroup(
               "Link", LinkConfig.define(new ConfigDef()), PicsouSourceConnector::check),
+          new SettingsGroup("Offsets", OffsetLinkSetting.define(new ConfigDef())),
           new SettingsGroup("Status", PathReport.define(new ConfigDef())));
 
   /** Called by the worker. */

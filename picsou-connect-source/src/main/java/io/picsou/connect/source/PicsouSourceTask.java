@@ -5,6 +5,7 @@ import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.source.internal.link.DurablePrefix;
 import io.picsou.connect.source.internal.link.Receiver;
 import io.picsou.connect.source.internal.records.OffsetFormat;
+import io.picsou.connect.source.internal.records.OffsetLink;
 import io.picsou.core.entry.Frame;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.internal.metrics.MetricRegistration;
@@ -76,7 +77,8 @@ public final class PicsouSourceTask extends ReplicaSourceTask {
         PicsouSourceConnector.SETTINGS.parse(ReplicaTasks.asReplica(props, task));
     link = PicsouSourceConnector.link(config);
     String rsm = link.link().sending().id();
-    delivered = OffsetFormat.sequence(PicsouSourceConnector.OFFSETS.stored(context, rsm, task));
+    Map<String, Object> stored = PicsouSourceConnector.OFFSETS.stored(context, rsm, task);
+    delivered = OffsetFormat.sequence(OffsetLink.of(config).resumeFrom(stored));
     durable = new DurablePrefix(delivered);
     startedNanos = nanoTime.getAsLong();
     startWriting(config, props, rsm, task);

@@ -19,6 +19,8 @@ import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class PicsouSourceTaskTest {
   static final Map<String, String> SETTINGS =
@@ -79,6 +81,27 @@ class PicsouSourceTaskTest {
 
     assertThat(task.poll()).isNull();
     assertThat(openedAt).containsExactly(41L);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "new, new, 41",
+    "new, old, 0",
+    "new, , 41",
+    "a-to-b-20260131-235959-3fa2c1-r812, , 0",
+    "'', old, 41"
+  })
+  void resumesOnlyFromAnOffsetOfItsOwnLink(String link, String storedLink, long resumed)
+      throws Exception {
+    Map<String, Object> offset =
+        storedLink == null ? Map.of("seq", 41) : Map.of("seq", 41, "link", storedLink);
+    PicsouSourceTask task =
+        started(new StoredOffsets().with("a", offset), Map.of("offsets.link.id", link));
+    receiver.arriving.add(resumed == 0 ? run(1, 1) : run(42, 42));
+
+    assertThat(task.poll().get(0).sourceOffset().get("link"))
+        .isEqualTo(link.isEmpty() ? null : link);
+    assertThat(openedAt).containsExactly(resumed);
   }
 
   @Test

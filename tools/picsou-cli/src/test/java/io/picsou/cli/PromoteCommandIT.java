@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.LogCopy;
 import io.picsou.rsm.etcd.keys.KeyInterval;
@@ -497,5 +498,35 @@ class PromoteCommandIT {
     await().until(() -> copy.failure() != null);
     assertThat(copy.failure()).hasMessageContaining("is fenced");
     assertThat(clientB.content(PREFIX)).containsEntry(PREFIX + "stock", "10");
+  }
+
+  @Test
+  void clientsMoveBackAndForthWithSinksThatWereRegisteredByHand() {
+    for (int epoch = 1; epoch <= 3; epoch++) {
+      EtcdCluster from = epoch == 2 ? clusterB : clusterA;
+      EtcdCluster to = epoch == 2 ? clusterA : clusterB;
+      String key = "log-" + epoch;
+      (epoch == 2 ? clientB : clientA).put(key, "1");
+      try (LogCopy copy =
+          new LogCopy(
+                  key,
+                  from,
+                  0,
+                  to,
+                  EtcdConfig.FOREIGN_KEYS,
+                  "replace",
+                  EtcdConfig.FORWARD_APPLIED,
+                  "true")
+              .start()) {
+        await()
+            .failFast(() -> copy.failure() != null)
+            .until(() -> clientA.count(key) == clientB.count(key));
+        assertThat(
+                picsou(0, "promote", to.endpoints(), "--lost", "--dry-run", "--allow-incomplete"))
+            .contains("drains no Kafka topic");
+        assertThat(picsou(0, "promote", to.endpoints(), "--source", from.endpoints()))
+            .contains("primary in epoch " + epoch);
+      }
+    }
   }
 }

@@ -44,7 +44,7 @@ public final class LogCopy implements AutoCloseable {
     this(LOG, from, member, to, more);
   }
 
-  LogCopy(String log, EtcdCluster from, int member, EtcdCluster to, String... more) {
+  public LogCopy(String log, EtcdCluster from, int member, EtcdCluster to, String... more) {
     this.log = log;
     this.source = config(from.endpoint(member), more);
     this.target = to == null ? null : config(to.endpoints(), more);

@@ -2,10 +2,14 @@ package io.picsou.rsm.etcd;
 
 import static io.picsou.rsm.etcd.SnapshotIT.data;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -135,6 +139,33 @@ class RestoredSourceIT {
     source.put("end" + source.revision(), "1");
     awaitEqual();
     copy.close();
+  }
+
+  @ParameterizedTest(name = "wiped: {0}")
+  @ValueSource(booleans = {true, false})
+  void aLinkThatIsDeployedAfterARestoreDoesNotStart(boolean isWiped) {
+    copy.close();
+    long begunAfter = isWiped ? 0 : source.revision();
+    restore(isWiped ? empty : backup, true);
+    long revision = source.revision();
+    EtcdConfig config =
+        EtcdConfig.of(
+            Map.of(
+                EtcdConfig.ENDPOINTS,
+                from.endpoints(),
+                EtcdConfig.ON_RESTORE,
+                "fail",
+                EtcdConfig.ON_COMPACTION,
+                "snapshot"));
+    try (EtcdLogReader reader = EtcdLogReader.open(config, "new", EtcdOffset.START)) {
+      reader.requireBegunLog(begunAfter);
+      await()
+          .untilAsserted(
+              () ->
+                  assertThatThrownBy(() -> reader.read(1, Duration.ofMillis(100)))
+                      .hasMessageContaining("wiped"));
+    }
+    assertThat(source.revision()).isEqualTo(revision);
   }
 
   @Test

@@ -138,8 +138,8 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
       }
       if (!planned && ranges.stream().anyMatch(range -> !range.isMirror())) {
         say(
-            "If the sink was stopped or has failed, its topic may hold entries that this command"
-                + " does not apply. For a pair, use picsou connect failover --lost instead.");
+            "warning: This command drains no Kafka topic. Entries that the sink has not applied yet are lost,"
+                + " even if Kafka has them. To apply them first, use picsou connect failover --lost.");
       }
       promote(executors, planned ? new Request.Switch() : new Request.PromoteLost(allowIncomplete));
       return ExitCode.OK;

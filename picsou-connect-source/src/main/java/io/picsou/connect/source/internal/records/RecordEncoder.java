@@ -52,6 +52,8 @@ public final class RecordEncoder {
 
   private final Map<String, String> rsmHeaders;
   private final String linkHeader;
+
+  private final OffsetLink offsetLink;
   private final Map<String, String> sourcePartition;
 
   /**
@@ -61,6 +63,7 @@ public final class RecordEncoder {
     this.topic = config.getString(RecordSettings.TOPIC);
     this.partition = replica;
     this.rsmHeaders = EntryHeaders.rsm(rsm);
+    this.offsetLink = OffsetLink.of(config);
     this.linkHeader = RecordSettings.linkHeader(config.getString(RecordSettings.LINK_ID));
     this.sourcePartition = OffsetFormat.partition(rsm, replica);
     this.packedBytes = config.getBoolean(RecordSettings.PACKED) ? maxPackedBytes : NOT_PACKED;
@@ -139,7 +142,7 @@ public final class RecordEncoder {
       byte[] key, byte[] value, ConnectHeaders headers, Map<String, ?> sourceOffset) {
     return new SourceRecord(
         sourcePartition,
-        sourceOffset,
+        offsetLink.addTo(sourceOffset),
         topic,
         partition,
         Schema.OPTIONAL_BYTES_SCHEMA,

@@ -88,6 +88,8 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
                 .formatted(name, String.join(", ", logs), wanted, String.join(", ", found)));
       }
       ranges.removeIf(range -> range.isMirror() || !logs.contains(range.sinkKeys().log()));
+    } else {
+      removeEndedDemotions(ranges);
     }
     if (ranges.isEmpty()) {
       throw RsmException.fatal(
@@ -111,6 +113,31 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
               .formatted(name, String.join(", ", assumed), wanted));
     }
     return ranges;
+  }
+
+  /**
+   * A sink that was registered by hand makes a demoted cluster a standby, but leaves the record of
+   * its demotion.
+   */
+  private void removeEndedDemotions(List<Site> ranges) throws InterruptedException {
+    Map<ByteString, StoredRecord> records = records();
+    for (Site range : List.copyOf(ranges)) {
+      StoredRecord stored = records.get(range.checkpointKey());
+      if (range.isMirror()
+          || stored == null
+          || stored.record().role() != Role.DEMOTED
+          || range.checkpointWrittenAt() > stored.writtenAt()) {
+        continue;
+      }
+      for (Site other : List.copyOf(ranges)) {
+        if (!other.isMirror()
+            && other.scope().contains(range.scope())
+            && etcd.get("reading the checkpoint", other.checkpointKey(), 0).getCreateRevision()
+                > stored.writtenAt()) {
+          ranges.remove(range);
+        }
+      }
+    }
   }
 
   /** Returns whether the keys of a range are only assumed, because its sink has no role record. */

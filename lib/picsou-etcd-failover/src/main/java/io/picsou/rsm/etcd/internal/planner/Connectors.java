@@ -8,8 +8,8 @@ package io.picsou.rsm.etcd.internal.planner;
  * @param link the link ID of the connectors on the target's side, or empty unless both of those are
  *     registered
  * @param baseRevision the source revision before the link's first entry, or 0 if it is not known
- * @param replacing whether the connectors were registered by a release without role records, and
- *     are still making their first copy
+ * @param replacing whether the sink may overwrite foreign keys. Releases without role records allow
+ *     that only during the first copy
  * @param backlog what the topics hold. It is observed only for a promotion without the source
  * @param problem the message that explains {@code UNREACHABLE} or {@code FOREIGN}, and otherwise
  *     empty

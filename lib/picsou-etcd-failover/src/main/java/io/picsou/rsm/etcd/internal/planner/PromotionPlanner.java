@@ -175,7 +175,7 @@ final class PromotionPlanner {
       boolean incomplete =
           target.checkpoint() == null
               || target.checkpoint().isIncomplete()
-              || (connectors.replacing() && !target.checkpoint().link().isKnown());
+              || mayStillBeReplacing();
       if (incomplete && !allowIncomplete) {
         return Plan.refuse(Refusal.TARGET_INCOMPLETE);
       }
@@ -204,6 +204,16 @@ final class PromotionPlanner {
       steps.add(new Step.RemoveConnectors());
     }
     return Plan.of(steps);
+  }
+
+  /**
+   * Returns whether the sink overwrites the target's own keys, and no snapshot is known to have
+   * finished that.
+   */
+  private boolean mayStillBeReplacing() {
+    return connectors.replacing()
+        && !target.checkpoint().link().isKnown()
+        && target.checkpoint().completeness() != Checkpoint.Completeness.COMPLETE;
   }
 
   /** Returns whether the entries in transit continue the target's copy, or can fill it again. */

@@ -93,6 +93,17 @@ public record LinkId(String text, long baseRevision) {
         : (baseRevision == 0 || baseRevision == recorded.baseRevision);
   }
 
+  /**
+   * Returns whether a source whose offsets are tied to this link may resume from an offset. A
+   * managed link has its own numbering, so an offset without a link is not its own. For other
+   * links, a user or an older plugin may have written it.
+   *
+   * @param recorded the link in that offset, or null
+   */
+  public boolean ownsOffsetOf(Object recorded) {
+    return !isKnown() || (recorded == null ? !isManaged() : text.equals(recorded));
+  }
+
   /** Returns the value of {@link SinkKeys#link}. */
   public ByteString value() {
     return ByteString.copyFromUtf8(VERSION + text);

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -131,12 +132,23 @@ public final class LogRegistration {
     boolean registers = value != null && !state.isRegistered();
     LogOwner owner = ownerDenied ? null : ownership.desired(state, registers);
     boolean stopsOldSources = LeaseSwitch.ON.equals(value) && !allSourcesHaveLeases;
+    boolean changesKeys =
+        owner != null && state.owner() != null && !owner.keys().equals(state.owner().keys());
+    ByteString request = null;
+    if (stopsOldSources) {
+      request = SnapshotMarker.BEGIN_WITH_LEASES;
+    } else if (changesKeys && mayCopyAddedKeys(owner)) {
+      request = SnapshotMarker.request(SnapshotMarker.shiftIn(state.markerValue()));
+    }
     try {
-      if (value != null || owner != null) {
-        if (!store.register(state, value, stopsOldSources, owner)) {
-          state = null;
-          return false;
-        }
+      if ((value != null || owner != null) && !store.register(state, value, request, owner)) {
+        state = null;
+        return false;
+      }
+      if (changesKeys && request == null) {
+        LOG.warn(
+            "Log {} has other prefixes now. Their existing keys are copied only by a snapshot, so request one once all its sources have these prefixes",
+            log);
       }
     } catch (RsmException e) {
       if (owner == null || !Requests.isDenied(e)) {
@@ -149,6 +161,16 @@ public final class LogRegistration {
       ownership.onRecorded(registers);
     }
     return true;
+  }
+
+  /**
+   * Other connectors of the log would fail at a snapshot of the new prefixes. A log with a base
+   * revision and without any snapshot is meant to leave out the existing keys.
+   */
+  private boolean mayCopyAddedKeys(LogOwner owner) {
+    return !owner.shared()
+        && !state.markerValue().equals(RestoreGuard.RESTORED)
+        && (owner.baseRevision() == 1 || state.markerRevision() > 0);
   }
 
   /** Returns whether {@link #write} has nothing left to do. */

@@ -40,6 +40,9 @@ public final class RestoreGuard {
   private final boolean enabled;
   private boolean acceptedRestore;
 
+  /** The argument of {@link #requireBegunLog}, or null. */
+  private Long begunAfter;
+
   RestoreGuard(
       SnapshotMarkerStore store,
       RaftProbe probe,
@@ -51,6 +54,30 @@ public final class RestoreGuard {
     this.store = store;
     this.rsmId = rsmId;
     this.enabled = enabled;
+  }
+
+  /**
+   * Makes the first check fail in a cluster without the keys of the log, although the reader has no
+   * offset.
+   */
+  public void requireBegunLog(long revision) {
+    begunAfter = revision;
+  }
+
+  private void checkBegun(SnapshotMarkerStore.State state) {
+    if (!enabled || begunAfter == null) {
+      return;
+    }
+    if (begunAfter > 0 && state.markerRevision() <= begunAfter) {
+      throw failure();
+    }
+    if (!state.known()) {
+      throw RsmException.fatal(
+          ("The etcd cluster has none of the keys of log %s, although this connector has read that log for an earlier link."
+                  + " The cluster was probably wiped, so replication has stopped, and the target keeps its data. To copy this cluster"
+                  + " nevertheless, reset the offsets of this connector")
+              .formatted(rsmId));
+    }
   }
 
   /** Fails if a value of the marker key records a restore. The value may be null. */
@@ -89,6 +116,7 @@ public final class RestoreGuard {
   boolean checkAtStart(SnapshotMarkerStore.State state, boolean hasEntries, long lastRevision)
       throws InterruptedException {
     checkMarker(state.markerValue());
+    checkBegun(state);
     return !enabled
         || (!isWiped(state, hasEntries) && judge(state, null, hasEntries, lastRevision, null));
   }
@@ -112,6 +140,9 @@ public final class RestoreGuard {
     }
     SnapshotMarkerStore.State state = store.read();
     checkMarker(state.markerValue());
+    if (!hasEntries) {
+      checkBegun(state);
+    }
     if (isWiped(state, hasEntries)) {
       throw failure();
     }

@@ -367,10 +367,10 @@ public final class SnapshotMarkerStore {
    * since the state was read.
    *
    * @param value the value of the registration key, or null to leave it unchanged
-   * @param stopsOldSources whether to write {@link SnapshotMarker#BEGIN_WITH_LEASES} as well
+   * @param request a request for a snapshot to write as well, or null
    * @param owner the owner to record, or null to leave it unchanged
    */
-  boolean register(State state, ByteString value, boolean stopsOldSources, LogOwner owner)
+  boolean register(State state, ByteString value, ByteString request, LogOwner owner)
       throws InterruptedException {
     TxnRequest.Builder write =
         TxnRequest.newBuilder()
@@ -379,8 +379,12 @@ public final class SnapshotMarkerStore {
     if (value != null) {
       write.addSuccess(Requests.put(registrationKey, value));
     }
-    if (stopsOldSources) {
-      write.addSuccess(Requests.put(markerKey, SnapshotMarker.BEGIN_WITH_LEASES));
+    if (request != null) {
+      write.addSuccess(Requests.put(markerKey, request));
+    }
+    if (request != null && value == null) {
+      // Another replica may have recorded a restore since the state was read.
+      write.addCompare(Requests.writtenAt(markerKey, state.markerRevision()));
     }
     if (owner != null) {
       write.addSuccess(Requests.put(ownerKey, owner.value()));

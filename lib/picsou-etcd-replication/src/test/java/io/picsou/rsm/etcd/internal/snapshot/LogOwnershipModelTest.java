@@ -226,4 +226,21 @@ class LogOwnershipModelTest {
     assertThat(LogOwner.parse(ByteString.copyFromUtf8(connector))).isNull();
     assertThat(LogOwner.parse(owner.value().concat(ByteString.copyFromUtf8("%")))).isNull();
   }
+
+  @Property(tries = 20, seed = "71")
+  void otherPrefixesRequestASnapshotUnlessTheLogIsShared(
+      @ForAll boolean changes, @ForAll boolean isShared) throws InterruptedException {
+    begin(0);
+    LogOwner first = new LogOwner(FIRST, "00000000", 1, true, false);
+    settle(new Reader(first, "auto", false));
+    if (isShared) {
+      settle(new Reader(new LogOwner("second", first.keys(), 1, true, false), "auto", false));
+    }
+
+    new Reader(changes ? new LogOwner(FIRST, "ffffffff", 1, true, false) : first, "auto", true)
+        .registration.write();
+
+    assertThat(etcd.get(KEYS.snapshotMarker()).getValue())
+        .isEqualTo(changes && !isShared ? SnapshotMarker.request(-1) : marker(first));
+  }
 }
