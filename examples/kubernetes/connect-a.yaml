@@ -1,8 +1,8 @@
 # The Connect workers of side a, for Strimzi 1.0 or later. `make images` builds the image.
 #   kubectl create configmap picsou-metrics --from-file=examples/prometheus/jmx-exporter.yml
 #   kubectl apply -f connect-a.yaml -f connect-b.yaml
-# Then run `picsou connect start`, as docs/connect-clusters.md describes. Do not annotate this resource with
-# strimzi.io/use-connector-resources for that: the operator would delete the command's connectors, and undo a failover.
+# Then run `picsou connect start`, as docs/connect-clusters.md describes. If you annotate this resource with
+# strimzi.io/use-connector-resources, follow docs/guides/declared-connectors.md.
 apiVersion: kafka.strimzi.io/v1
 kind: KafkaConnect
 metadata:

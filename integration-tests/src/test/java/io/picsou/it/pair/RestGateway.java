@@ -27,7 +27,7 @@ final class RestGateway implements AutoCloseable {
       HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
   private final HttpServer server;
   private final String worker;
-  private final Pattern allowed = DocumentedPermissions.requests();
+  private final Pattern allowed;
   private final List<String> refused = new CopyOnWriteArrayList<>();
 
   /**
@@ -36,6 +36,12 @@ final class RestGateway implements AutoCloseable {
    * @param worker the worker's URL
    */
   RestGateway(String worker, String user, String password) throws IOException {
+    this(worker, user, password, DocumentedPermissions.requests());
+  }
+
+  /** Starts a gateway that allows other requests, each written as its method and its path. */
+  RestGateway(String worker, String user, String password, Pattern allowed) throws IOException {
+    this.allowed = allowed;
     this.worker = worker;
     server = HttpServer.create(new InetSocketAddress("127.0.0.1", 0), 0);
     server

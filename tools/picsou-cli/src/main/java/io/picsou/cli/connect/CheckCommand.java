@@ -8,6 +8,7 @@ import io.picsou.pair.internal.control.LinkPaths;
 import io.picsou.pair.internal.control.PairSession;
 import io.picsou.pair.internal.control.PairWorkers;
 import io.picsou.pair.internal.control.Placement;
+import io.picsou.pair.internal.manifest.Manifests;
 import io.picsou.pair.internal.model.ConnectorRole;
 import io.picsou.pair.internal.model.Pair;
 import io.picsou.pair.internal.model.PairLink;
@@ -55,6 +56,9 @@ final class CheckCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     Pair pair = file.read();
+    if (pair.isDeclared()) {
+      pair.sides().forEach(side -> Manifests.of(pair, side));
+    }
     try (ProgressOutput progress = ProgressOutput.start(spec.commandLine().getErr());
         PairSession session =
             new PairSession(pair, login.security(), progress, Duration.ZERO, null)) {

@@ -1,16 +1,16 @@
 package io.picsou.cli.connect;
 
-import com.fasterxml.jackson.databind.ObjectWriter;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.picsou.connect.config.internal.OffsetLinkSetting;
 import io.picsou.pair.internal.check.OffsetsLogin;
 import io.picsou.pair.internal.check.Tuning;
+import io.picsou.pair.internal.manifest.ManifestFormat;
+import io.picsou.pair.internal.manifest.Manifests;
 import io.picsou.pair.internal.model.ConnectorRole;
 import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.model.Side;
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -34,8 +34,6 @@ import picocli.CommandLine.Spec;
           + " one. Only you can read the files, because they may contain passwords."
     })
 final class SettingsCommand implements Callable<Integer> {
-  private static final ObjectWriter JSON =
-      JsonMapper.builder().build().writerWithDefaultPrettyPrinter();
 
   @Mixin private PairArguments arguments;
 
@@ -68,6 +66,13 @@ final class SettingsCommand implements Callable<Integer> {
                   + " replica may be Byzantine or the plugins are older than 1.3.0.%n",
               PairLink.ACK_QUORUM);
     }
+    if (replace) {
+      spec.commandLine()
+          .getErr()
+          .printf(
+              "warning: These connectors overwrite keys of %s without a rescue file. To get one, set %s, and use 'start --replace'.%n",
+              link.to().name(), Side.MANIFEST_DIRECTORY);
+    }
     Set<String> omitted = new TreeSet<>();
     for (ConnectorRole role : ConnectorRole.values()) {
       Map<String, String> settings = link.settings(role);
@@ -88,10 +93,13 @@ final class SettingsCommand implements Callable<Integer> {
                 "note: if the workers have exactly-once support and no login for consumers, add %s to %s.%n",
                 String.join(", ", login), link.name(role));
       }
-      Path file = directory.resolve(link.sideOf(role).name()).resolve(link.name(role) + ".json");
-      Files.createDirectories(file.getParent());
-      writePrivately(file, JSON.writeValueAsString(settings) + System.lineSeparator());
-      out.println(file);
+      if (role.isSource()) {
+        settings.put(OffsetLinkSetting.NAME, link.id());
+      }
+      Manifests files =
+          new Manifests(directory.resolve(link.sideOf(role).name()), ManifestFormat.JSON, "");
+      files.write(link.name(role), settings, /* isPrivate= */ true);
+      out.println(files.file(link.name(role)));
     }
     if (!omitted.isEmpty()) {
       PrintWriter err = spec.commandLine().getErr();
@@ -100,16 +108,5 @@ final class SettingsCommand implements Callable<Integer> {
       omitted.forEach(line -> err.println("  " + line));
     }
     return ExitCode.OK;
-  }
-
-  /** Settings may contain passwords. Only its owner can read a temporary file. */
-  private static void writePrivately(Path file, String text) throws IOException {
-    Path temporary = Files.createTempFile(file.getParent(), ".picsou", ".tmp");
-    try {
-      Files.writeString(temporary, text);
-      Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
-    } finally {
-      Files.deleteIfExists(temporary);
-    }
   }
 }

@@ -26,6 +26,7 @@ import picocli.CommandLine.Option;
           + " needs no new copy.",
       "If Kafka or Connect has lost records, topics, offsets or connectors, it resumes from the"
           + " checkpoint of TO.",
+      "With command.manifests.directory in the file, it writes the connectors there, and waits for their deployment.",
       "It changes nothing if TO has writes that FROM never had, unless --replace allows that."
     })
 final class StartCommand implements Callable<Integer> {
@@ -53,11 +54,6 @@ final class StartCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     PairLink wanted = arguments.link(false);
 
-    Request.Replicate request =
-        new Request.Replicate(
-            replace ? Consent.REPLACE : Consent.NONE,
-            replace ? Trigger.NEW_COPY : Trigger.START,
-            discardedEpoch);
     try (ProgressOutput out = options.begin();
         PairSession session = options.open(wanted.pair(), out, null, rescue.dryRun())) {
       SplitCheck.require(wanted.pair(), null);
@@ -65,6 +61,16 @@ final class StartCommand implements Callable<Integer> {
       if (!scope.equals(Scope.ALL)) {
         session.say("The pair replicates " + scope + " only.");
       }
+      if (replace && session.canContinueCopy(wanted, rescue.directory())) {
+        session.say(
+            "Continuing the new copy that an earlier command has begun. To make another one, repeat this command afterwards.");
+        replace = false;
+      }
+      Request.Replicate request =
+          new Request.Replicate(
+              replace ? Consent.REPLACE : Consent.NONE,
+              replace ? Trigger.NEW_COPY : Trigger.START,
+              discardedEpoch);
       Executor executor =
           session.executor(session.logNames().forStart(wanted, replace), rescue.directory(), false);
       if (rescue.dryRun()) {

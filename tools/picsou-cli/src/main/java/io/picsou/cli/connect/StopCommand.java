@@ -42,6 +42,12 @@ final class StopCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     Pair pair = file.read();
+    if (pair.isDeclared()) {
+      throw RsmException.fatal(
+          ("The connectors are declared in %s, so a deployment would undo this command. Nothing was changed."
+                  + " Stop them with the tool that deploys them, as by Strimzi's state: stopped. To remove them, delete their files.")
+              .formatted(Side.MANIFEST_DIRECTORY));
+    }
     try (ProgressOutput out = options.begin();
         PairSession session = options.open(pair, out, null, /* dryRun= */ false)) {
       Set<String> problems = new HashSet<>();

@@ -89,6 +89,7 @@ class SettingsCommandTest {
             "topic",
             "topics",
             "picsou.link.id",
+            "offsets.link.id",
             "topic.creation.default.retention.ms",
             "producer.override.compression.type",
             "consumer.override.max.poll.records",

@@ -5,6 +5,7 @@ import io.picsou.pair.internal.model.ConnectorRole;
 import io.picsou.pair.internal.model.PairLink;
 import io.picsou.pair.internal.model.Side;
 import io.picsou.pair.internal.rest.RegisteredConnector;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -39,6 +40,16 @@ public final class Precedents {
 
   private final Map<Slot, RegisteredConnector> kept = new HashMap<>();
 
+  private final Map<String, RegisteredConnector> expected = new HashMap<>();
+
+  /**
+   * Uses these connectors instead of those that the workers have under their names, because a
+   * deployment replaces them.
+   */
+  public void expect(Collection<RegisteredConnector> connectors) {
+    connectors.forEach(each -> expected.put(each.name(), each));
+  }
+
   /**
    * Makes the connectors of a link binding, also for the link that replaces it after a failover.
    */
@@ -50,7 +61,8 @@ public final class Precedents {
   Precedent of(ConnectCluster workers, PairLink link, ConnectorRole role)
       throws InterruptedException {
     RegisteredConnector binding = kept.get(new Slot(link.sideOf(role), role.isSource()));
-    Map<String, RegisteredConnector> all = workers.connectors();
+    Map<String, RegisteredConnector> all = new HashMap<>(workers.connectors());
+    all.putAll(expected);
     boolean lacksZstd =
         link.rolesAt(link.sideOf(role)).stream()
             .map(each -> all.get(link.name(each)))

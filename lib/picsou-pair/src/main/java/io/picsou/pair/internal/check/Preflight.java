@@ -1,5 +1,6 @@
 package io.picsou.pair.internal.check;
 
+import io.picsou.connect.config.internal.OffsetLinkSetting;
 import io.picsou.pair.internal.model.ConnectCluster;
 import io.picsou.pair.internal.model.ConnectorRole;
 import io.picsou.pair.internal.model.EtcdConnection;
@@ -92,6 +93,15 @@ public final class Preflight {
       if (link.sideOf(role).equals(side)) {
         AcceptedSettings accepted = AcceptedSettings.negotiate(cluster, link, role, precedents);
         findings.addAll(accepted.findings(link, role));
+        if (link.pair().isDeclared()
+            && role.isSource()
+            && accepted.validated()
+            && !cluster.allDefine(link.name(role), accepted.settings(), OffsetLinkSetting.NAME)) {
+          findings.add(
+              Finding.error(
+                  "%s: %s needs plugins of 1.5.0 or newer on all workers"
+                      .formatted(side.name(), Side.MANIFEST_DIRECTORY)));
+        }
         if (role.isSource()) {
           ofTopics.addAll(new TopicCheck(link, role, accepted.settings()).run());
           String inUse = TopicReplication.topicInUse(link, role, registered.get(link.name(role)));

@@ -48,7 +48,8 @@ record ConnectorDrain(
       return false;
     }
     Map<ConnectorRole, RegisteredConnector> atStandby = workers.observe(link, link.to());
-    boolean startsSink = runningTasks(atStandby.get(ETCD_SINK)) == 0;
+    boolean isDeclared = link.pair().isDeclared();
+    boolean startsSink = !isDeclared && runningTasks(atStandby.get(ETCD_SINK)) == 0;
     if (startsSink) {
       attempt(
           "Cannot start the sink",
@@ -59,6 +60,15 @@ record ConnectorDrain(
           "Any writes that are still in Kafka at %s are left behind, because no connector there can be asked to send them."
               .formatted(link.from().name()));
       return startsSink;
+    }
+    if (isDeclared) {
+      if (runningTasks(found.get(PICSOU_SINK)) == 0
+          || runningTasks(atStandby.get(PICSOU_SOURCE)) == 0) {
+        workers.say(
+            "warning: The topic at %s is not drained, because its senders or receivers do not run."
+                .formatted(link.from().name()));
+      }
+      return true;
     }
     attempt(
         "Cannot drain the topic at " + link.from().name(),
@@ -81,9 +91,9 @@ record ConnectorDrain(
     if (!found.containsKey(ETCD_SOURCE) || Handover.isUnfinished(link, found)) {
       return 0;
     }
-    boolean runs = runningTasks(found.get(ETCD_SOURCE)) > 0;
+    boolean stops = !link.pair().isDeclared() && runningTasks(found.get(ETCD_SOURCE)) > 0;
     try {
-      if (runs) {
+      if (stops) {
         reconciler.require(new Goal.Stopped(List.of(ETCD_SOURCE)));
       }
       return workers.lastSequence(link, ETCD_SOURCE);
@@ -93,7 +103,7 @@ record ConnectorDrain(
               .formatted(link.from().name(), e.getMessage()));
       return 0;
     } finally {
-      if (runs) {
+      if (stops) {
         resume(ETCD_SOURCE);
       }
     }
@@ -146,8 +156,8 @@ record ConnectorDrain(
     RegisteredConnector sink = found.get(ETCD_SINK);
     Map<String, String> wanted =
         sink.settingsWith(link.settings(ETCD_SINK), Side::isEtcdConnection);
-    if (wanted.equals(sink.settings())) {
-      return wanted;
+    if (link.pair().isDeclared() || wanted.equals(sink.settings())) {
+      return sink.settings();
     }
     String problem;
     try {

@@ -4,6 +4,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.picsou.pair.internal.check.MemberCheck;
 import io.picsou.pair.internal.model.ConnectorRole;
 import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.model.Side;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.failover.RepairStore;
@@ -17,6 +18,7 @@ import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Runs the connector steps of a plan. It begins the logs itself, and delegates the rest. Not
@@ -41,6 +43,12 @@ final class ConnectorReplication implements Replication {
   private PairLink reverse;
 
   /**
+   * Whether somebody else has to register that link. Their connectors could not continue a log that
+   * the switch has begun.
+   */
+  private boolean isReadOnly;
+
+  /**
    * @param wanted the link to create if a new copy is needed
    * @param allowIncomplete whether a promotion may leave received entries unapplied
    */
@@ -50,7 +58,10 @@ final class ConnectorReplication implements Replication {
     this.wanted = wanted;
     this.observer = new LinkObserver(session, wanted, allowIncomplete);
     this.health = new LinkHealth(session);
-    this.deployment = new RestDeployment(session, observer, health);
+    this.deployment =
+        wanted.pair().isDeclared()
+            ? new FileDeployment(session, observer, health)
+            : new RestDeployment(session, observer, health);
     this.drain = new PromotionDrain(session, observer, allowIncomplete);
   }
 
@@ -164,6 +175,16 @@ final class ConnectorReplication implements Replication {
     }
     workers.refuseTakenResources(direction);
     workers.validate(direction);
+    if (reader == Step.Side.TARGET
+        && session.mayChange()
+        && !wanted.pair().isDeclared()
+        && !isReadOnly
+        && workers.forbidsRegistering(direction)) {
+      isReadOnly = true;
+      session.say(
+          "warning: The workers refuse changes, so this command cannot make %s a standby after the switch. For declared connectors, set %s."
+              .formatted(wanted.from().name(), Side.MANIFEST_DIRECTORY));
+    }
   }
 
   @Override
@@ -208,7 +229,7 @@ final class ConnectorReplication implements Replication {
 
   @Override
   public Optional<ReverseLog> reverseLog() throws InterruptedException {
-    Optional<ReverseLog> log = reverse == null ? Optional.empty() : logOf(reverse);
+    Optional<ReverseLog> log = reverse == null || isReadOnly ? Optional.empty() : logOf(reverse);
     if (log.isPresent()) {
       session.logNames().confirm();
     }
@@ -254,6 +275,16 @@ final class ConnectorReplication implements Replication {
     deployment.start(
         created, continuesCopy ? LinkHealth.Origin.CONTINUED : LinkHealth.Origin.NEW_COPY, applied);
     return true;
+  }
+
+  @Override
+  public void awaitDeployment() throws InterruptedException {
+    deployment.await();
+  }
+
+  @Override
+  public Set<String> formerLogs() throws InterruptedException {
+    return session.logNames().former(wanted);
   }
 
   @Override

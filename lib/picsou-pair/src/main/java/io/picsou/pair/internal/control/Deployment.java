@@ -34,6 +34,9 @@ interface Deployment {
    */
   boolean resume(Position applied) throws InterruptedException;
 
+  /** Waits until the workers have the connectors, if somebody else deploys them. */
+  default void await() throws InterruptedException {}
+
   /** Returns whether a plan continues the observed link. */
   static boolean resumesLink(List<Step> steps) {
     return steps.contains(new Step.ResumeConnectors())

@@ -20,14 +20,19 @@ final class LinkHealth {
   /** How the link was started. */
   enum Origin {
     NEW_COPY,
-    /**
-     * It continues a copy, but is not repaired: a new link has lost nothing, and clients wait
-     * during a switch.
-     */
+    /** It is new, and continues a complete copy. */
     CONTINUED,
+    /** It delivers the last writes before a switch. Clients wait, so it is not repaired. */
+    ENDING,
     /** It has run before, so Kafka may have lost its entries. */
     REPAIRABLE
   }
+
+  /**
+   * After a deployment, the workers report the failures of the former tasks until they have
+   * replaced them.
+   */
+  private static final Duration RECOVERY_TIMEOUT = Duration.ofSeconds(30);
 
   private final PairSession session;
   private final PairWorkers workers;
@@ -43,6 +48,7 @@ final class LinkHealth {
   private Duration restartedAt;
 
   private long handedOverAfter;
+  private Duration waitedForRecovery = Duration.ZERO;
 
   LinkHealth(PairSession session) {
     this.session = session;
@@ -118,9 +124,15 @@ final class LinkHealth {
     throw RsmException.fatal(result.reason());
   }
 
-  /** Returns true if it has withdrawn a default at which a task has failed. */
+  /**
+   * Returns true if failed tasks were restarted, as after the withdrawal of a default at which they
+   * have failed.
+   */
   private boolean fallBackOrRefuseFailures(Map<ConnectorRole, RegisteredConnector> found)
       throws InterruptedException {
+    if (link.pair().isDeclared()) {
+      return origin != Origin.ENDING && awaitRecovery(found);
+    }
     Map<ConnectorRole, Map<String, String>> fallbacks = workers.fallbacks(link, found);
     if (!fallbacks.isEmpty()) {
       session.reconciler(link).require(new Goal.Running(fallbacks, Goal.Move.ALWAYS));
@@ -142,5 +154,39 @@ final class LinkHealth {
                 String.join(System.lineSeparator(), failures),
                 link.from().name(),
                 LinkUpdate.newCopy(link)));
+  }
+
+  /**
+   * Gives the owner of declared connectors time to restart failed tasks. Returns true if it has.
+   */
+  private boolean awaitRecovery(Map<ConnectorRole, RegisteredConnector> first)
+      throws InterruptedException {
+    Map<ConnectorRole, RegisteredConnector> found = first;
+    boolean hasWaited = false;
+    while (true) {
+      List<String> failures =
+          found.values().stream().flatMap(each -> each.failures().stream()).toList();
+      if (failures.isEmpty()) {
+        return hasWaited;
+      }
+      if (waitedForRecovery.compareTo(RECOVERY_TIMEOUT) >= 0) {
+        throw RsmException.fatal(
+            String.join(System.lineSeparator(), failures) + System.lineSeparator() + remedy(found));
+      }
+      Time.SYSTEM.sleep(Duration.ofSeconds(1));
+      waitedForRecovery = waitedForRecovery.plusSeconds(1);
+      hasWaited = true;
+      onTasksRestarted();
+      damage.onRestart();
+      found = workers.find(link);
+    }
+  }
+
+  private String remedy(Map<ConnectorRole, RegisteredConnector> found) {
+    if (!workers.fallbacks(link, found).isEmpty()) {
+      return "Run picsou connect start, which writes the files without that default.";
+    }
+    return "Fix that, restart the failed tasks, and repeat this command. If Kafka has lost a topic, and %s has the data to keep, %s"
+        .formatted(link.from().name(), LinkUpdate.newCopy(link));
   }
 }

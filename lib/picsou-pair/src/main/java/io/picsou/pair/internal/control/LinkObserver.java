@@ -34,6 +34,7 @@ final class LinkObserver {
   private final PairLink wanted;
   private final boolean allowIncomplete;
   private final List<PairConnectors> registered = new ArrayList<>();
+  private final Set<String> knownLinks = new HashSet<>();
   private PairLink link;
   private boolean isFenced;
   private List<Map<String, Object>> lostOffsets = List.of();
@@ -59,6 +60,11 @@ final class LinkObserver {
   /** Returns the pair's own connectors, for both directions. */
   List<PairConnectors> registered() {
     return List.copyOf(registered);
+  }
+
+  /** Returns the IDs of links that are known to belong to the pair. */
+  Set<String> ownLinks() {
+    return Set.copyOf(knownLinks);
   }
 
   /** Returns whether the target has a fence, so that the workers were not asked. */
@@ -117,10 +123,16 @@ final class LinkObserver {
         .filter(Objects::nonNull)
         .forEach(record -> ownLinks.add(record.upstream().link()));
     PairConnectors receiving = session.find(direction, direction.to());
+    if (reader == Step.Side.SOURCE
+        && session.isLost(direction.from())
+        && awaitsReplacement(receiving)) {
+      receiving = new PairConnectors(direction, direction.to(), Map.of());
+    }
     Presence atTarget = presence(receiving, ownLinks);
     if (atTarget == Presence.BOTH) {
       ownLinks.add(receiving.link());
     }
+    knownLinks.addAll(ownLinks);
     PairConnectors sending = session.find(direction, direction.from());
     Presence atSource = presence(sending, ownLinks);
 
@@ -150,13 +162,18 @@ final class LinkObserver {
       return observed;
     }
     if (!session.isLost(direction.from())) {
-      boolean isIncomplete =
-          !observed.areComplete() && observed.problem().isEmpty() && !observed.replacing();
-      missing = isIncomplete && source.isReachable() ? findMissing(target) : null;
+      boolean mayLackSome =
+          observed.problem().isEmpty()
+              && (wanted.pair().isDeclared() || !(observed.areComplete() || observed.replacing()));
+      missing = mayLackSome && source.isReachable() ? findMissing(target) : null;
       return missing == null ? observed : observed.asRestorable();
     }
     if (target.isPromoted() && target.wasFilledBy(link.id())) {
       return observed; // The fence has ended this link, so its topics do not matter.
+    }
+    if (!oneLink && wanted.pair().isDeclared()) {
+      lostOffsets =
+          null; // They count the entries of the link that the deployment has yet to replace.
     }
     readLostOffsets(sending);
     // A request for offsets can wait for a rebalance or a silent broker, and a drain needs none.
@@ -183,6 +200,9 @@ final class LinkObserver {
     registered.stream()
         .filter(each -> each.direction().from().equals(wanted.from()))
         .forEach(each -> found.putAll(each.found()));
+    if (wanted.pair().isDeclared()) {
+      return LinkId.ofTag(id.text()).isKnown() ? findUndeployed(recorded, found) : null;
+    }
     boolean areItsOwn =
         found.entrySet().stream()
             .allMatch(each -> recorded.owns(each.getKey(), each.getValue().settings()));
@@ -191,6 +211,58 @@ final class LinkObserver {
             && session.repairs(recorded).isRestorable()
         ? MissingConnectors.of(workers, recorded, found, target.revision())
         : null;
+  }
+
+  private MissingConnectors findUndeployed(
+      PairLink recorded, Map<ConnectorRole, RegisteredConnector> found)
+      throws InterruptedException {
+    Map<ConnectorRole, RegisteredConnector> declared = session.files().declared(recorded);
+    MissingConnectors undeployed = MissingConnectors.ofDeclared(workers, recorded, found, declared);
+    if (undeployed.roles().isEmpty()) {
+      return null;
+    }
+    for (String log : session.logNames().former(recorded)) {
+      if (!isFenced(log)) {
+        return null; // The standby was restored from a backup that is older than that log.
+      }
+    }
+    RepairStore store = session.repairs(recorded);
+    if (store.isUnread()) {
+      return undeployed;
+    }
+    // Only its files know the topics and offsets of a link that has run under the REST API.
+    boolean hasFiles =
+        undeployed.roles().stream()
+            .allMatch(
+                role ->
+                    declared.containsKey(role)
+                        && recorded.owns(role, declared.get(role).settings()));
+    boolean isKnown =
+        hasFiles || store.isDeclared() || session.standby(recorded).awaitsFirstEntry();
+    return isKnown && store.isRestorable() ? undeployed : null;
+  }
+
+  private boolean isFenced(String log) throws InterruptedException {
+    return session.standby(wanted.withLog(wanted.from(), log)).isFenced();
+  }
+
+  /**
+   * Returns whether a declared connector still belongs to a log that the standby has fenced. Its
+   * topic does not matter.
+   */
+  private boolean awaitsReplacement(PairConnectors receiving) throws InterruptedException {
+    if (receiving == null || !wanted.pair().isDeclared()) {
+      return false;
+    }
+    for (String log :
+        List.of(
+            receiving.setting(ConnectorRole.ETCD_SINK, "rsm.id"),
+            receiving.setting(ConnectorRole.PICSOU_SOURCE, "picsou.sending.cluster"))) {
+      if (!log.isEmpty() && !log.equals(wanted.log()) && isFenced(log)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** The connectors are null if their workers do not answer. */

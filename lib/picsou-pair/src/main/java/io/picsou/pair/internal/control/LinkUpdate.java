@@ -1,5 +1,6 @@
 package io.picsou.pair.internal.control;
 
+import io.picsou.connect.config.internal.OffsetLinkSetting;
 import io.picsou.pair.internal.check.LinkEndsCheck;
 import io.picsou.pair.internal.check.TopicCheck;
 import io.picsou.pair.internal.check.TopicReplication;
@@ -12,6 +13,7 @@ import io.picsou.pair.internal.planner.Goal;
 import io.picsou.pair.internal.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -64,7 +66,19 @@ final class LinkUpdate {
         wanted.put(role, workers.accepted(link, role));
         wanted.get(role).putAll(TopicReplication.chosen(link, role, registered.get(role)));
         keepFormerHeartbeat(role);
+        keepOffsetLink(role);
       }
+    }
+  }
+
+  /**
+   * A repair writes offsets without a link, which the source of a managed link would ignore with
+   * this setting.
+   */
+  private void keepOffsetLink(ConnectorRole role) {
+    String id = registered.get(role).get(OffsetLinkSetting.NAME);
+    if (id != null && (link.pair().isDeclared() || !new LinkId(id).isManaged())) {
+      wanted.get(role).put(OffsetLinkSetting.NAME, id);
     }
   }
 

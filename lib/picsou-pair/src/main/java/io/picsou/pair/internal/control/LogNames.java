@@ -3,12 +3,16 @@ package io.picsou.pair.internal.control;
 import io.picsou.pair.internal.model.ConnectorRole;
 import io.picsou.pair.internal.model.PairLink;
 import io.picsou.pair.internal.model.Side;
+import io.picsou.pair.internal.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.snapshot.LogNameStore;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Finds the name of each log of a pair, which is its {@code rsm.id}. Not thread-safe.
@@ -71,27 +75,71 @@ public final class LogNames {
     PairLink link = withAppliedLog(given, given.to(), from);
     LogNameStore.Applied applied = applied(link, from, link.to());
     wasFree = false;
-    if (applied != null && (applied.promoting() || !(applied.fenced() || replace))) {
+    boolean isDeclared = link.pair().isDeclared();
+    if (applied != null
+        && ((applied.promoting() && !isDeclared) || !(applied.fenced() || replace))) {
       starting = link.withLog(from, applied.log());
       return starting;
     }
     String registered = asksWorkers ? registeredName(link) : "";
     String previous = registered.isEmpty() && applied != null ? applied.log() : registered;
     starting = previous.isEmpty() ? link : link.withLog(from, previous);
-    wasFree = previous.isEmpty();
+    // After a fence, the promotion must depend on nothing but etcd, so any former name may be in
+    // use.
+    Set<String> inUse = asksWorkers ? inUse(link) : Set.of();
+    wasFree = previous.isEmpty() || inUse.contains(previous) || (isDeclared && !asksWorkers);
     try {
-      if (unreadable.isEmpty() && (wasFree || !isOwn(starting))) {
+      boolean needsName = unreadable.isEmpty() && (wasFree || !isOwn(starting));
+      if (needsName || (unreadable.isEmpty() && isDeclared)) {
         LogNameStore names = store(link, from);
         String to = link.to().name();
         Optional<String> begun =
-            names.begunFor(link.name(ConnectorRole.ETCD_SOURCE), from.name(), to);
-        wasFree = begun.isEmpty();
-        starting = link.withLog(from, wasFree ? names.firstFree(from.name(), to) : begun.get());
+            names
+                .begunFor(link.name(ConnectorRole.ETCD_SOURCE), from.name(), to)
+                .filter(log -> !inUse.contains(log));
+        wasFree = needsName && begun.isEmpty();
+        starting =
+            link.withLog(
+                from, wasFree ? names.firstFree(from.name(), to, inUse) : begun.orElse(previous));
       }
     } catch (RsmException e) {
       unreadable.add(from);
     }
     return starting;
+  }
+
+  /**
+   * Returns the logs of a direction's declared connectors. The command cannot stop those, so a new
+   * copy needs another name.
+   */
+  Set<String> inUse(PairLink direction) throws InterruptedException {
+    if (!direction.pair().isDeclared()) {
+      return Set.of();
+    }
+    List<RegisteredConnector> connectors =
+        new ArrayList<>(session.files().declared(direction).values());
+    for (Side side : direction.pair().sides()) {
+      PairConnectors registered = session.find(direction, side);
+      if (registered != null) {
+        connectors.addAll(registered.found().values());
+      }
+    }
+    return connectors.stream()
+        .map(each -> each.setting("rsm.id"))
+        .filter(log -> !log.isEmpty())
+        .collect(Collectors.toSet());
+  }
+
+  /** Returns the logs that a new copy of a declared pair replaces. */
+  Set<String> former(PairLink link) throws InterruptedException {
+    Set<String> logs = new HashSet<>(inUse(link));
+    LogNameStore.Applied applied =
+        link.pair().isDeclared() ? applied(link, link.from(), link.to()) : null;
+    if (applied != null) {
+      logs.add(applied.log());
+    }
+    logs.remove(link.log());
+    return logs;
   }
 
   /**

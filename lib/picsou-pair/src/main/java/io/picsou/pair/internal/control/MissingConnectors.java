@@ -8,6 +8,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The connectors of a link that Connect has lost. They are registered again in the generation of
@@ -42,18 +43,37 @@ record MissingConnectors(PairWorkers workers, PairLink link, List<ConnectorRole>
   }
 
   /**
+   * Like {@link #of}, for a declared pair. The workers may still have earlier links, and the files
+   * know the generation.
+   */
+  static MissingConnectors ofDeclared(
+      PairWorkers workers,
+      PairLink link,
+      Map<ConnectorRole, RegisteredConnector> found,
+      Map<ConnectorRole, RegisteredConnector> declared) {
+    List<ConnectorRole> roles =
+        Stream.of(ConnectorRole.values())
+            .filter(
+                role -> !found.containsKey(role) || !link.owns(role, found.get(role).settings()))
+            .toList();
+    int generation =
+        Stream.concat(found.entrySet().stream(), declared.entrySet().stream())
+            .mapToInt(each -> link.generationOf(each.getKey(), each.getValue().settings()))
+            .max()
+            .orElse(0);
+    return new MissingConnectors(workers, link.inGeneration(generation), roles);
+  }
+
+  /**
    * Returns the connectors as they will be after {@link #register}, so that changes can be checked
    * first.
    */
   Map<ConnectorRole, RegisteredConnector> addTo(Map<ConnectorRole, RegisteredConnector> found)
       throws InterruptedException {
     Map<ConnectorRole, RegisteredConnector> all = new EnumMap<>(ConnectorRole.class);
-    RegisteredConnector.Task stopped = new RegisteredConnector.Task(0, "", "STOPPED", null);
+
     for (ConnectorRole role : roles) {
-      all.put(
-          role,
-          new RegisteredConnector(
-              link.name(role), workers.accepted(link, role), stopped, List.of()));
+      all.put(role, RegisteredConnector.stopped(link.name(role), workers.accepted(link, role)));
     }
     all.putAll(found);
     return all;

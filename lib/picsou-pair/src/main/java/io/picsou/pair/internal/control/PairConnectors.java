@@ -86,7 +86,8 @@ public record PairConnectors(
    * alone. It is still stopped then, and only its receivers identify the pair.
    */
   private boolean isOwnLeftover(RegisteredConnector connector) {
-    return connector.isStopped()
+    // A deployment creates and deletes running connectors, in any order.
+    return (connector.isStopped() || direction.pair().isDeclared())
         && overlap(connector.setting(Side.RECEIVER_ADDRESSES), direction.to().receiverAddresses());
   }
 

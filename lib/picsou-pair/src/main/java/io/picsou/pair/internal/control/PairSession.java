@@ -21,6 +21,7 @@ import io.picsou.rsm.etcd.internal.failover.RepairStore;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.failover.RescueFile;
 import io.picsou.rsm.etcd.internal.failover.Site;
+import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.promotion.Promotion;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
@@ -154,6 +155,14 @@ public final class PairSession implements Operator, AutoCloseable {
     return workers;
   }
 
+  PairFiles files() {
+    return new PairFiles(pair, this::say);
+  }
+
+  boolean mayChange() {
+    return mayChange;
+  }
+
   public LogNames logNames() {
     return logNames;
   }
@@ -164,6 +173,25 @@ public final class PairSession implements Operator, AutoCloseable {
 
   public Duration timeout() {
     return timeout;
+  }
+
+  /**
+   * Returns whether an earlier command has begun a new copy, has not seen its deployment, and can
+   * be continued. Repeating {@code start --replace} must then not ask for another deployment.
+   */
+  public boolean canContinueCopy(PairLink direction, Path rescueDirectory)
+      throws InterruptedException {
+    try {
+      if (!pair.isDeclared()
+          || !RepairStore.awaitsDeployment(standby(logNames.current(direction, false)))) {
+        return false;
+      }
+      executor(logNames.forStart(direction, false), rescueDirectory, false)
+          .check(new Request.Replicate(Request.Consent.NONE, Request.Trigger.START, 0));
+      return true;
+    } catch (RsmException e) {
+      return false; // A new copy either removes the obstacle, or reports it.
+    }
   }
 
   /** Returns an executor for failover requests in the given direction. */
@@ -283,6 +311,7 @@ public final class PairSession implements Operator, AutoCloseable {
       PairConnectors connectors = PairConnectors.find(workers, direction, side);
       boolean restored =
           mayChange
+              && !pair.isDeclared()
               && !isLost(side)
               && connectors.found().size() < 2
               && reconciler(direction).require(new Goal.Restored(direction.rolesAt(side)));

@@ -1,5 +1,6 @@
 package io.picsou.pair.internal.control;
 
+import io.picsou.connect.config.internal.OffsetLinkSetting;
 import io.picsou.pair.internal.check.AcceptedSettings;
 import io.picsou.pair.internal.check.Finding;
 import io.picsou.pair.internal.check.OffsetsLogin;
@@ -21,7 +22,9 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.drain.DrainResponder;
 import io.picsou.rsm.etcd.internal.failover.Replication;
+import io.picsou.rsm.etcd.internal.records.LinkId;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -67,9 +70,21 @@ public final class PairWorkers {
     lock = held;
   }
 
+  void requireLock() throws InterruptedException {
+    lock.requireHeld();
+  }
+
+  /** See {@link Precedents#expect}. */
+  void expect(Collection<RegisteredConnector> connectors) {
+    precedents.expect(connectors);
+  }
+
   /** Returns the workers of a connector that is about to be changed. */
   private ConnectCluster forChange(PairLink link, ConnectorRole role) throws InterruptedException {
-    lock.requireHeld();
+    if (link.pair().isDeclared()) {
+      throw new IllegalStateException("only a deployment may change " + link.name(role));
+    }
+    requireLock();
     return at(link.sideOf(role));
   }
 
@@ -139,6 +154,21 @@ public final class PairWorkers {
           .forEach((name, each) -> registered.put(name, each.settings()));
       Neighbors.check(link, source, registered);
     }
+  }
+
+  /** Whether the login may not register the connectors of a link. It changes nothing. */
+  boolean forbidsRegistering(PairLink link) throws InterruptedException {
+    for (ConnectorRole role : List.of(ConnectorRole.ETCD_SOURCE, ConnectorRole.ETCD_SINK)) {
+      ConnectCluster cluster = at(link.sideOf(role));
+      String name = link.name(role);
+      // Another command might register the real name meanwhile. It is tried only for gateways that
+      // allow single names.
+      if (cluster.forbidsChangesOf(name + "-permission-check")
+          && (cluster.connectors().containsKey(name) || cluster.forbidsChangesOf(name))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   /** A new check of both sides. */
@@ -214,9 +244,24 @@ public final class PairWorkers {
     return offsets(link, role).stream().mapToLong(SourceOffsets::sequence).max().orElse(0);
   }
 
-  /** The committed offsets of a source connector's replicas. */
+  /**
+   * The committed offsets of a source connector's replicas, without those that earlier links have
+   * left.
+   */
   List<Map<String, Object>> offsets(PairLink link, ConnectorRole role) throws InterruptedException {
-    return stored(link, role).orElse(List.of()).stream().map(Offset::offset).toList();
+    RegisteredConnector source =
+        link.pair().isDeclared() ? find(link, link.sideOf(role)::equals).get(role) : null;
+    LinkId tiedTo = new LinkId(source == null ? "" : source.setting(OffsetLinkSetting.NAME));
+    return stored(link, role).orElse(List.of()).stream()
+        .map(Offset::offset)
+        .filter(
+            offset -> {
+              Object recorded = offset.get(OffsetLinkSetting.FIELD);
+              return recorded == null || link.id().isEmpty()
+                  ? tiedTo.ownsOffsetOf(recorded)
+                  : link.id().equals(recorded);
+            })
+        .toList();
   }
 
   private Optional<List<Offset>> stored(PairLink link, ConnectorRole role)

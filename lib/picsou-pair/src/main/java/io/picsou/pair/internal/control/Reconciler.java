@@ -135,7 +135,8 @@ public final class Reconciler {
         checkpoint,
         reports,
         hasLostWorker,
-        changeTimeout);
+        changeTimeout,
+        link.pair().isDeclared());
   }
 
   /** Returns the answer to a check, and false for any other call. */

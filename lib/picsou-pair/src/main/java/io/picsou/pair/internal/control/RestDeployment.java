@@ -124,7 +124,7 @@ final class RestDeployment implements Deployment {
     }
     applyUpdate(found, session.standby(link, applied, found));
     health.onStarted(
-        link, isSwitch ? LinkHealth.Origin.CONTINUED : LinkHealth.Origin.REPAIRABLE, applied);
+        link, isSwitch ? LinkHealth.Origin.ENDING : LinkHealth.Origin.REPAIRABLE, applied);
     return true;
   }
 

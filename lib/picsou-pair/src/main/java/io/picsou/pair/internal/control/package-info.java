@@ -3,11 +3,12 @@
  *
  * <p>A command reads the pair file, and opens a {@link PairSession} to the etcd clusters and
  * workers of both sides. The executor in picsou-etcd-failover decides which steps are needed. It
- * runs those that concern connectors through {@link ConnectorReplication}, which turns them into
- * goals. The {@link Reconciler} reaches a goal with the actions of the pure planner in the package
- * {@code planner}, and calls the workers through {@link PairWorkers}. {@link PairConnectors}
- * protects the connectors of other pairs, and {@link ConnectorDrain} applies what is left in the
- * topics after the primary is lost.
+ * runs those that concern connectors through {@link ConnectorReplication}, with a {@link
+ * LinkObserver}, a {@link Deployment} and a {@link LinkHealth}. {@link FileDeployment} writes
+ * files, and {@link RestDeployment} turns the steps into goals. The {@link Reconciler} reaches a
+ * goal with the actions of the pure planner in the package {@code planner}, and calls the workers
+ * through {@link PairWorkers}. {@link PairConnectors} protects the connectors of other pairs, and
+ * {@link ConnectorDrain} applies what is left in the topics after the primary is lost.
  *
  * <p>{@link LinkUpdate} compares a registered link with the pair file. It refuses the differences,
  * applies them in place, or leaves them to a {@link Handover}, which moves the link to new topics.

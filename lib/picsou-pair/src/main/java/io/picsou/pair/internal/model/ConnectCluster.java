@@ -19,6 +19,7 @@ import io.picsou.pair.internal.rest.UnreachableException;
 import io.picsou.pair.internal.rest.WorkerAddress;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Liveness;
+import java.net.HttpURLConnection;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -348,6 +349,16 @@ public final class ConnectCluster {
     return request.path().endsWith("/restart")
         && response.status() == RestResponse.CONFLICT
         && response.body().contains("no known leader URL");
+  }
+
+  /**
+   * Whether the login may not change a connector, which must not exist. A worker answers a request
+   * to resume it without its leader, and with 404 if the request is allowed.
+   */
+  public boolean forbidsChangesOf(String absent) throws InterruptedException {
+    RestResponse response =
+        send(new Request("PUT", connectorPath(absent) + "/resume", null), VALIDATION_TIMEOUT);
+    return response.isForbidden() || response.status() == HttpURLConnection.HTTP_BAD_METHOD;
   }
 
   /** Creates a connector in the state STOPPED. */

@@ -1,6 +1,7 @@
 package io.picsou.pair.internal.model;
 
 import io.picsou.connect.config.RecordSettings;
+import io.picsou.connect.config.internal.OffsetLinkSetting;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.util.Arrays;
 import java.util.List;
@@ -35,6 +36,7 @@ public enum ConnectorRole {
           "topics",
           "topics.regex",
           RecordSettings.LINK_ID,
+          OffsetLinkSetting.NAME,
           "rsm.id",
           "picsou.link.id",
           "picsou.replica.id",
@@ -161,7 +163,7 @@ public enum ConnectorRole {
   }
 
   /** Returns true if a setting in the pair file applies to this connector. */
-  boolean accepts(String key) {
+  public boolean accepts(String key) {
     if (key.equals(Side.LOCAL_RECEIVER_ADDRESSES)) {
       return this == PICSOU_SOURCE; // A side's senders have no use for its own receivers.
     }

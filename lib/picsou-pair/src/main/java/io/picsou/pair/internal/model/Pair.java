@@ -52,6 +52,16 @@ public record Pair(
     return Operator.word(file);
   }
 
+  /**
+   * Returns whether the connectors are declared in files, so that commands must not change them
+   * through the REST API.
+   */
+  public boolean isDeclared() {
+    return sides.stream()
+        .flatMap(side -> side.settings().keySet().stream())
+        .anyMatch(key -> key.startsWith("command.manifests."));
+  }
+
   Pair withLog(Side side, String log) {
     Map<String, String> named = new TreeMap<>(logs);
     named.put(side.name(), log);

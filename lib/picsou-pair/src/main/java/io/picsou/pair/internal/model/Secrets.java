@@ -35,6 +35,12 @@ public final class Secrets {
           "password|secret|jaas|token|credential|user\\.info|keystore\\.key"
               + "|certificate\\.chain|truststore\\.certificates");
 
+  /**
+   * Those of them that are certainly secret, unlike a certificate or the URL of a token endpoint.
+   */
+  private static final Pattern PRIVATE_SETTING =
+      Pattern.compile("(password|secret|jaas\\.config|token|user\\.info|keystore\\.key)$");
+
   private static final String HIDDEN = "[hidden]";
 
   /** Replacing anything shorter would garble the message, and so reveal the secret. */
@@ -109,6 +115,13 @@ public final class Secrets {
     return isSecret(setting, value)
         ? HIDDEN
         : value.replaceAll("://[^/\\s]*@", "://" + HIDDEN + "@");
+  }
+
+  /** Returns whether a setting holds a secret itself, instead of a reference to one. */
+  public static boolean isExposed(String setting, String value) {
+    return !value.isEmpty()
+        && PRIVATE_SETTING.matcher(setting).find()
+        && !ConfigTransformer.DEFAULT_PATTERN.matcher(value).find();
   }
 
   private static boolean isSecret(String setting, String value) {

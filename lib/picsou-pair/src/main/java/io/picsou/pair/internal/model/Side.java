@@ -31,6 +31,10 @@ public record Side(String name, Map<String, String> settings) {
   static final String SENT_TOPIC = "topic.sent";
   static final String RECEIVED_TOPIC = "topic.received";
 
+  public static final String MANIFEST_DIRECTORY = "command.manifests.directory";
+  public static final String MANIFEST_FORMAT = "command.manifests.format";
+  public static final String MANIFEST_CLUSTER = "command.manifests.cluster";
+
   /** The prefix of settings that the command uses for its own connections. */
   private static final String COMMAND = "command.";
 
@@ -54,6 +58,7 @@ public record Side(String name, Map<String, String> settings) {
   /** Whether a setting is for the command alone, and goes to no connector. */
   static boolean isForCommand(String key) {
     return REST.contains(key)
+        || Set.of(MANIFEST_DIRECTORY, MANIFEST_FORMAT, MANIFEST_CLUSTER).contains(key)
         || key.equals(SENT_TOPIC)
         || key.equals(RECEIVED_TOPIC)
         || key.startsWith(KAFKA)

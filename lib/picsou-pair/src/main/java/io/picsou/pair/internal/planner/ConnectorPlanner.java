@@ -132,6 +132,7 @@ public final class ConnectorPlanner {
         && source.runsAllTasks()
         && !source.isExactlyOnce()
         && !state.hasLostWorker()
+        && !state.isReadOnly()
         && !journal.has(COMMIT_OFFSETS, role)) {
       return Optional.of(new Call(COMMIT_OFFSETS, role));
     }

@@ -56,6 +56,7 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
         .or(this::awaitLink)
         .or(this::closeTopic)
         .or(this::conclude)
+        .or(() -> state.isReadOnly() ? drainWithoutChanges() : Optional.empty())
         .or(this::boundProgress)
         .or(() -> isBlind() ? drainByOffsets() : drainByReports());
   }
@@ -138,6 +139,20 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
     return journal.hasLasted(recoveryTimeout().multipliedBy(2))
         ? lifecycle(PICSOU_SOURCE).stop()
         : Optional.empty();
+  }
+
+  /**
+   * Nothing is repaired, and the receivers keep running, so a limit of the whole wait replaces
+   * their stop.
+   */
+  private Optional<Action> drainWithoutChanges() {
+    Duration limit = unapplied() > 0 || isSilent() ? timeout() : recoveryTimeout();
+    boolean isOver =
+        journal.isIdleFor(hasFailed() || hasHole() ? ConnectorPlanner.PROBATION : limit)
+            || journal.hasLasted(limit.multipliedBy(2));
+    return isOver
+        ? lifecycle(PICSOU_SOURCE).once(READ_OFFSETS).or(this::giveUp)
+        : Optional.of(waiting());
   }
 
   private Optional<Action> drainByReports() {

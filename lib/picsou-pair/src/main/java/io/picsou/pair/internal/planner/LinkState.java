@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  * @param reports the answers to the last request for a drain, by partition
  * @param hasLostWorker whether a listed worker does not answer
  * @param changeTimeout how long the workers may take for a change
+ * @param isReadOnly whether the connectors are declared, so that the command must not change them
  */
 public record LinkState(
     Map<ConnectorRole, RegisteredConnector> connectors,
@@ -26,7 +27,8 @@ public record LinkState(
     long checkpoint,
     Map<Integer, DrainReport> reports,
     boolean hasLostWorker,
-    Duration changeTimeout) {
+    Duration changeTimeout,
+    boolean isReadOnly) {
 
   /** Returns the last entry that is known to have reached the standby's side. */
   public long received() {

@@ -38,6 +38,11 @@ public record RegisteredConnector(
     }
   }
 
+  /** Returns a connector that no worker has yet. */
+  public static RegisteredConnector stopped(String name, Map<String, String> settings) {
+    return new RegisteredConnector(name, settings, new Task(0, "", "STOPPED", null), List.of());
+  }
+
   /** Returns a setting, trimmed as Kafka trims it, or an empty string. */
   public String setting(String key) {
     return settings.getOrDefault(key, "").trim();

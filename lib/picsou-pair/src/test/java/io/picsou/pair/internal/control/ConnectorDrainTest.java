@@ -15,6 +15,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -72,13 +73,17 @@ class ConnectorDrainTest {
   }
 
   private Result drain() throws InterruptedException {
-    PairWorkers workers = model.workers(LINK);
+    return drain(LINK);
+  }
+
+  private Result drain(PairLink link) throws InterruptedException {
+    PairWorkers workers = model.workers(link);
     ConnectorDrain drain =
         new ConnectorDrain(
             workers,
-            model.reconciler(LINK),
-            LINK,
-            workers.find(LINK, LINK.to()::equals),
+            model.reconciler(link),
+            link,
+            workers.find(link, link.to()::equals),
             HandoverTest.TIMEOUT);
     drain.begin();
     return drain.finish(model, 0);
@@ -228,6 +233,37 @@ class ConnectorDrainTest {
       assertThat(ConnectorRole.values()).as("%s", faults).allMatch(model::runs);
       assertThat(model.backups()).isEmpty();
       assertThat(model.now()).isLessThan(HandoverTest.TIMEOUT.plusMinutes(1));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "SLOW_PARTITION, REACHED",
+    "LOST_INSTANCE, REACHED",
+    "STALLED_SINK, FAILED",
+    "FAILED_SINK, FAILED",
+    "LOST_TASKS, FAILED",
+    "PHANTOM_TASKS, FAILED",
+    "OFFLINE_PARTITION, UNVERIFIED",
+    "NO_METRICS, UNVERIFIED"
+  })
+  void declaredConnectorsAreDrainedWithoutAChange(Fault fault, Verdict verdict)
+      throws InterruptedException {
+    Map<String, String> file = new TreeMap<>(FILE);
+    file.put("b.command.manifests.directory", "connectors");
+    for (boolean primaryIsAlive : List.of(false, true)) {
+      loseThePrimary();
+      inject(fault);
+      long received = model.received();
+      if (primaryIsAlive) {
+        model.setCut(false);
+        model.sendHeartbeats();
+      }
+
+      assertThat(drain(LinkModel.link(file)).verdict()).isEqualTo(verdict);
+      assertThat(model.changes()).isZero();
+      assertThat(model.checkpoint())
+          .isGreaterThanOrEqualTo(verdict == Verdict.REACHED ? received : 0);
     }
   }
 }

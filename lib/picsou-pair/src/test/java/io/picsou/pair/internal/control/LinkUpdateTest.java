@@ -151,7 +151,8 @@ class LinkUpdateTest {
         ConnectorRole.ETCD_SINK,
         new RegisteredConnector(sink.name(), sink.settings(), sink.instance(), tasks));
 
-    LinkState state = new LinkState(found, Map.of(), Map.of(), 0, Map.of(), false, Duration.ZERO);
+    LinkState state =
+        new LinkState(found, Map.of(), Map.of(), 0, Map.of(), false, Duration.ZERO, false);
     Goal goal =
         LinkUpdate.plan(workers, link, found)
             .running(isEnding ? Goal.Move.IF_HALF_ARE_LOST : Goal.Move.IF_ANY_IS_LOST);

@@ -150,6 +150,9 @@ final class Attempt implements AutoCloseable {
     }
     boolean resumed = replication.resumeConnectors(catchUp::position);
     lock.release();
+    if (resumed) {
+      replication.awaitDeployment();
+    }
     return Outcome.doneIf(resumed);
   }
 

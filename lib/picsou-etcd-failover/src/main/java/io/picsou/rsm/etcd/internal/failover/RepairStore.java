@@ -14,11 +14,14 @@ import io.picsou.rsm.etcd.keys.KeyText;
 /**
  * Reads from both clusters whether a link can be repaired, and records repairs in the standby. The
  * stored form is {@code v1 LINK CHECKPOINT}, or {@code v1 LINK removed} once an operator has
- * removed the connectors.
+ * removed the connectors. A link that was begun with files has {@code v1 LINK declared}, or first
+ * {@code v1 LINK replacing} until a command has seen the deployment of a requested new copy.
  */
 public record RepairStore(Site primary, Site standby, Operator operator, LinkId link)
     implements Replication.Repairs {
   private static final String REMOVED = "removed";
+  private static final String DECLARED = "declared";
+  private static final String REPLACING = "replacing";
 
   /**
    * Whether new connectors may continue the link. They may not if an operator or another log has
@@ -28,6 +31,41 @@ public record RepairStore(Site primary, Site standby, Operator operator, LinkId 
     SinkKeys keys = standby.sinkKeys();
     LogOwner owner = LogOwner.of(read(primary, keys.owner()), read(primary, keys.sourceName()));
     return owner != null && owner.baseRevision() == link.baseRevision() && !has(REMOVED);
+  }
+
+  /** Whether a command has begun the log of this link, and no source has registered it yet. */
+  public boolean isUnread() throws InterruptedException {
+    SinkKeys keys = standby.sinkKeys();
+    return read(primary, keys.sourceName()).getVersion() == 0
+        && read(primary, keys.snapshotMarker()).getModRevision() == link.baseRevision() + 1;
+  }
+
+  /** Records that a link is begun with files, so that the offsets of its sources are tied to it. */
+  public void recordDeclared(boolean isRequestedCopy) throws InterruptedException {
+    write(
+        standby,
+        standby.sinkKeys().repair(),
+        value(link.text(), isRequestedCopy ? REPLACING : DECLARED));
+  }
+
+  /** Reads whether that is recorded. */
+  public boolean isDeclared() throws InterruptedException {
+    return has(REPLACING) || has(DECLARED);
+  }
+
+  /** Records that a command has seen the link's deployment. */
+  public void recordDeployed() throws InterruptedException {
+    if (has(REPLACING)) {
+      recordDeclared(false);
+    }
+  }
+
+  /** Reads whether no command has seen the deployment of a standby's requested new copy yet. */
+  public static boolean awaitsDeployment(Site standby) throws InterruptedException {
+    LinkId link = new RoleStore(standby).read(null).state().recordedLink();
+    return read(standby, standby.sinkKeys().repair())
+        .getValue()
+        .equals(value(link.text(), REPLACING));
   }
 
   /**

@@ -10,6 +10,7 @@ import io.picsou.rsm.etcd.internal.planner.Step.Side;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Performs the steps of a plan that depend on how keys are replicated, which is either by a mirror
@@ -161,6 +162,20 @@ public interface Replication {
    */
   default boolean resumeConnectors(Position applied) throws InterruptedException {
     return true;
+  }
+
+  /**
+   * Waits until the workers have the connectors of {@link #resumeConnectors}, if somebody else
+   * deploys them. No lock is held.
+   */
+  default void awaitDeployment() throws InterruptedException {}
+
+  /**
+   * Returns the names of the pair's earlier logs whose sinks this command cannot stop. A new copy
+   * fences them.
+   */
+  default Set<String> formerLogs() throws InterruptedException {
+    return Set.of();
   }
 
   /**

@@ -84,6 +84,15 @@ public final class RescueFile {
     this.directory = directory.toAbsolutePath().normalize();
   }
 
+  /** Creates the directory, and fails unless it accepts a file. */
+  void requireWritable() {
+    try {
+      Files.delete(Files.createTempFile(Files.createDirectories(directory), ".picsou", ".tmp"));
+    } catch (IOException e) {
+      throw failed(e);
+    }
+  }
+
   /** Adds an entry, which is durable only after {@link #commit}. */
   public void add(Entry entry) {
     try {

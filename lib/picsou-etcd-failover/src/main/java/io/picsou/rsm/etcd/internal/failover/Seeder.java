@@ -2,10 +2,13 @@ package io.picsou.rsm.etcd.internal.failover;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.failover.RoleStore.Contents;
 import io.picsou.rsm.etcd.internal.failover.RoleStore.StoredRecord;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.planner.Baseline;
 import io.picsou.rsm.etcd.internal.planner.Baseline.Verdict;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
@@ -13,14 +16,17 @@ import io.picsou.rsm.etcd.internal.planner.Differences;
 import io.picsou.rsm.etcd.internal.planner.Refusal;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
+import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.scan.KeyCount;
 import io.picsou.rsm.etcd.keys.Page;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Prepares the target for a new copy of the source. It fences other replication, saves the keys
@@ -43,7 +49,17 @@ record Seeder(
    */
   Outcome seed(Step.Seed step, Checkpoint observed, Replication.Link createdLink)
       throws InterruptedException {
-    fenceOtherWriters(step.record());
+    List<ByteString> former =
+        replication.formerLogs().stream()
+            .map(log -> new SinkKeys(target.config().appliedPrefix(), log).checkpoint())
+            .toList();
+    if (observed != null && former.contains(observed.key())) {
+      // The fence ends a copy that can be promoted, so a predictable failure must come first.
+      rescue.requireWritable();
+    }
+    if (!fenceOtherWriters(step.record(), former)) {
+      return Outcome.STALE;
+    }
     Contents contents = targetStore.read(source);
     if (!contents.records().stream().allMatch(targetStore::hasObserved)) {
       // Another command may have begun a copy, whose keys would look like diverged writes.
@@ -51,6 +67,9 @@ record Seeder(
     }
     long savedRevision = contents.state().revision();
     Checkpoint checkpoint = contents.state().checkpoint();
+    if (checkpoint == null && observed != null) {
+      checkpoint = beforeFence(observed.key());
+    }
     saveOverwrittenKeys(
         step, advanceBaseline(step.baseline(), observed, checkpoint), savedRevision);
 
@@ -66,6 +85,11 @@ record Seeder(
     List<RequestOp> operations =
         new ArrayList<>(replication.resetCheckpointOperations(savedRevision));
     operations.add(Requests.delete(CopyAge.key(target.config(), target.checkpointKey())));
+    former.forEach(
+        key ->
+            operations.add(
+                Requests.deletePrefix(
+                    LeaseKeys.of(key, target.config().appliedPrefix()).prefix())));
     if (!writeStandby(record, contents, operations)) {
       return Outcome.STALE;
     }
@@ -101,15 +125,33 @@ record Seeder(
     return Requests.put(stored.key(), ByteString.copyFromUtf8(remaining.toString()));
   }
 
-  /** Fences the checkpoints of all other mirrors and sinks that write to the target's keys. */
-  private void fenceOtherWriters(RoleRecord standby) throws InterruptedException {
-    TxnRequest.Builder fences = TxnRequest.newBuilder();
-    targetStore.read(/* peer= */ null).checkpoints().stream()
-        .map(Checkpoint::key)
+  /**
+   * Fences the checkpoints of all other mirrors and sinks that write to the target's keys. Returns
+   * false if a role has changed.
+   */
+  private boolean fenceOtherWriters(RoleRecord standby, List<ByteString> former)
+      throws InterruptedException {
+    TxnRequest.Builder fences = TxnRequest.newBuilder().addAllCompare(targetStore.unchanged());
+    Stream.concat(
+            former.stream(),
+            targetStore.read(/* peer= */ null).checkpoints().stream().map(Checkpoint::key))
+        .distinct()
         .filter(key -> !key.equals(target.checkpointKey()))
         .forEach(key -> fences.addSuccess(RoleStore.fenceOperation(key, standby)));
-    if (fences.getSuccessCount() > 0) {
-      target.etcd().call("fencing other replication", fences.build());
+    return fences.getSuccessCount() == 0
+        || target.etcd().call("fencing other replication", fences.build()).getSucceeded();
+  }
+
+  /** Reads the last value of a checkpoint that was just fenced. Returns null if it is gone. */
+  private Checkpoint beforeFence(ByteString key) throws InterruptedException {
+    long fencedAt = target.etcd().get("reading the fence", key, 0).getModRevision();
+    try {
+      KeyValue last = target.etcd().get("reading the checkpoint", key, Math.max(0, fencedAt - 1));
+      return last.getVersion() == 0 || Fence.isFence(last.getValue())
+          ? null
+          : new CheckpointReader(target, null, fencedAt - 1).read(last);
+    } catch (HistoryUnavailableException e) {
+      return null;
     }
   }
 

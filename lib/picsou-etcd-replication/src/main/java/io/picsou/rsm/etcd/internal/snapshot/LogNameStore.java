@@ -14,6 +14,7 @@ import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -95,10 +96,14 @@ public record LogNameStore(EtcdCaller etcd, String prefix) {
             .toList();
   }
 
-  /** Returns the first name between two sides that no log of the source has. */
-  public String firstFree(String from, String to) throws InterruptedException {
+  /**
+   * Returns the first name between two sides that no log of the source has, and that is not
+   * excluded.
+   */
+  public String firstFree(String from, String to, Set<String> excluded)
+      throws InterruptedException {
     String log = from;
-    for (int i = 1; !isFree(log); i++) {
+    for (int i = 1; excluded.contains(log) || !isFree(log); i++) {
       log = from + "-to-" + to + (i == 1 ? "" : "-" + i);
     }
     return log;

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.snapshot.LogNameStore.Applied;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 
 /** The names that a command finds for the log from side a to side c. */
@@ -26,7 +27,7 @@ class LogNameStoreTest {
   @Test
   void eachNameIsReservedOnce() throws InterruptedException {
     for (String name : new String[] {"a", "a-to-c", "a-to-c-2", "a-to-c-3"}) {
-      assertThat(names.firstFree("a", "c")).isEqualTo(name);
+      assertThat(names.firstFree("a", "c", Set.of())).isEqualTo(name);
       assertThat(names.reserve(name)).isTrue();
       assertThat(names.reserve(name)).isFalse();
     }
@@ -36,7 +37,7 @@ class LogNameStoreTest {
   void aLogWithoutSnapshotsHasItsNameToo() throws InterruptedException {
     etcd.put("p/sources/a", "v1");
 
-    assertThat(names.firstFree("a", "c")).isEqualTo("a-to-c");
+    assertThat(names.firstFree("a", "c", Set.of())).isEqualTo("a-to-c");
     assertThat(names.reserve("a")).isFalse();
   }
 

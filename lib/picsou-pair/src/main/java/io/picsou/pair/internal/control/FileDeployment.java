@@ -1,0 +1,273 @@
+package io.picsou.pair.internal.control;
+
+import io.picsou.connect.config.internal.OffsetLinkSetting;
+import io.picsou.pair.internal.model.ConnectorRole;
+import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.progress.Time;
+import io.picsou.pair.internal.rest.RegisteredConnector;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.failover.Replication.Position;
+import io.picsou.rsm.etcd.internal.planner.Request;
+import io.picsou.rsm.etcd.internal.planner.Step;
+import io.picsou.runner.InvalidConfigurationException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Keeps the wanted connectors in files, and waits until somebody has deployed them. Not
+ * thread-safe.
+ *
+ * <p>The link that the standby has recorded decides what is wanted, so any command can write the
+ * files again. They are written only after that record, so a deployment is safe at any time and in
+ * any order. Old connectors run until then. They do no harm, because their checkpoint is fenced,
+ * and a new link never has the name of their log.
+ */
+final class FileDeployment implements Deployment {
+  private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+  private final PairSession session;
+  private final PairWorkers workers;
+  private final LinkObserver observer;
+  private final LinkHealth health;
+  private final PairFiles files;
+
+  /**
+   * The settings of the link's connectors. It is empty for a promotion, which waits for no
+   * deployment.
+   */
+  private final Map<ConnectorRole, Map<String, String>> wanted = new EnumMap<>(ConnectorRole.class);
+
+  private PairLink link;
+  private boolean isPromotion;
+  private boolean isRequestedCopy;
+
+  /** What the last plan changes in the link; null if it does not resume that link. */
+  private LinkUpdate update;
+
+  FileDeployment(PairSession session, LinkObserver observer, LinkHealth health) {
+    this.session = session;
+    this.workers = session.workers();
+    this.observer = observer;
+    this.health = health;
+    this.files = session.files();
+  }
+
+  @Override
+  public void check(Request request, List<Step> steps) throws InterruptedException {
+    link = observer.resumedLink();
+    isPromotion = !(request instanceof Request.Replicate);
+    isRequestedCopy =
+        request instanceof Request.Replicate replicate
+            && replicate.trigger() == Request.Trigger.NEW_COPY;
+    update = null;
+    wanted.clear();
+    if (steps.stream().anyMatch(Step.Validate.class::isInstance)) {
+      files.check(observer.ownLinks());
+    }
+    if (steps.contains(new Step.CreateConnectors())
+        && session.logNames().inUse(link).contains(link.log())) {
+      throw RsmException.fatal(
+          "%s cannot continue its copy with the declared connectors. Nothing was changed. If %s has the data to keep, %s"
+              .formatted(link.to().name(), link.from().name(), LinkUpdate.newCopy(link)));
+    }
+    if (!isPromotion && Deployment.resumesLink(steps)) {
+      planUpdate();
+    }
+    if (request instanceof Request.Switch && steps.contains(new Step.Confirm())) {
+      requireRunningLink();
+    }
+  }
+
+  /** Clients must not stop while only a deployment could deliver their last writes. */
+  private void requireRunningLink() {
+    long running =
+        observer.observedLink().values().stream()
+            .filter(each -> each.tasks().stream().anyMatch(RegisteredConnector.Task::runs))
+            .count();
+    if (observer.missing() != null || running < ConnectorRole.values().length) {
+      throw RsmException.fatal(
+          "The connectors from %s are not all deployed and running. Nothing was changed. First run: picsou connect start %s %s %s"
+              .formatted(link, link.pair().argument(), link.from().name(), link.to().name()));
+    }
+  }
+
+  private void planUpdate() throws InterruptedException {
+    Map<ConnectorRole, RegisteredConnector> known = observer.observedLink();
+    Map<ConnectorRole, RegisteredConnector> declared = files.declared(link);
+    for (ConnectorRole role :
+        observer.missing() == null ? List.<ConnectorRole>of() : observer.missing().roles()) {
+      RegisteredConnector file = declared.get(role);
+      if (file != null && link.owns(role, file.settings())) {
+        known.put(role, file);
+      } else {
+        known.put(role, RegisteredConnector.stopped(link.name(role), forNewLink(role)));
+      }
+    }
+    workers.expect(known.values());
+    update = LinkUpdate.plan(workers, link, known);
+    if (update.needsHandover()) {
+      throw LinkUpdate.refusal(
+          link,
+          "Another number of members, other topics or another record format need a handover. That changes offsets, which files cannot do.");
+    }
+    update.check(/* validates= */ false);
+    Stream.of(ConnectorRole.values()).forEach(role -> wanted.put(role, update.settings(role)));
+  }
+
+  private Map<String, String> forNewLink(ConnectorRole role) throws InterruptedException {
+    Map<String, String> settings = new TreeMap<>(workers.forNewTopic(link, role));
+    if (role.isSource()) {
+      settings.put(OffsetLinkSetting.NAME, link.id());
+    }
+    return settings;
+  }
+
+  @Override
+  public void describe() {
+    if (update != null) {
+      update.describe();
+    }
+    session.say(
+        "Would change the connectors only by the files in %s, and wait for their deployment."
+            .formatted(files.directories()));
+  }
+
+  @Override
+  public void remove() {
+    if (!isPromotion) {
+      return; // The files of the new link replace the old ones.
+    }
+    try {
+      files.check(observer.ownLinks());
+      files.declare(link, Map.of());
+      session.say(
+          "The old connectors are fenced, so their removal can wait until the next deployment.");
+    } catch (RsmException | InvalidConfigurationException e) {
+      session.say("The old connectors are fenced, but their files remain: " + e.getMessage());
+    }
+  }
+
+  @Override
+  public void create(PairLink created) throws InterruptedException {
+    link = created;
+    for (ConnectorRole role : ConnectorRole.values()) {
+      wanted.put(role, forNewLink(role));
+    }
+  }
+
+  @Override
+  public void start(PairLink created, LinkHealth.Origin origin, Position applied)
+      throws InterruptedException {
+    session.repairs(created).recordDeclared(isRequestedCopy);
+    declare();
+    health.onStarted(created, origin, applied);
+  }
+
+  @Override
+  public boolean resume(Position applied) throws InterruptedException {
+    if (isPromotion) {
+      health.onStarted(link, LinkHealth.Origin.ENDING, applied);
+      return true;
+    }
+    declare();
+    if (health.damage().take().isPresent()) {
+      session.say(
+          "Requested a snapshot, in case Kafka has lost entries. If the line and the brokers work, and that does not help, "
+              + LinkUpdate.newCopy(link));
+      session.primary(link).requestSnapshot(/* isUrgent= */ true);
+    }
+    boolean hasRun = observer.missing() == null;
+    health.onStarted(
+        link, hasRun ? LinkHealth.Origin.REPAIRABLE : LinkHealth.Origin.CONTINUED, applied);
+    return true;
+  }
+
+  private void declare() throws InterruptedException {
+    workers.requireLock();
+    files.declare(link, wanted);
+  }
+
+  @Override
+  public void await() throws InterruptedException {
+    if (isPromotion) {
+      return;
+    }
+    List<String> pending = findPending();
+    if (!pending.isEmpty()) {
+      session.say(
+          "Deploy the files in %s now, in any order. These changes are needed:"
+              .formatted(files.directories()));
+      pending.forEach(each -> session.say("  " + each));
+      session.beginStep("wait for the deployment");
+      awaitChanges(pending.size());
+      session.say("The connectors are deployed.");
+      health.onTasksRestarted();
+    }
+    session.repairs(link).recordDeployed();
+  }
+
+  private void awaitChanges(int count) throws InterruptedException {
+    int fewest = count;
+    Duration deadline = Time.SYSTEM.now().plus(session.timeout());
+    for (List<String> pending = findPending(); !pending.isEmpty(); pending = findPending()) {
+      if (pending.size() < fewest) {
+        fewest = pending.size();
+        deadline = Time.SYSTEM.now().plus(session.timeout());
+      } else if (Time.SYSTEM.now().compareTo(deadline) >= 0) {
+        throw RsmException.fatal(
+            "The files in %s were not deployed within %d s. Clients may keep using %s. Deploy the files, then repeat this command, which continues. Still needed:%n  %s"
+                .formatted(
+                    files.directories(),
+                    session.timeout().toSeconds(),
+                    link.from().name(),
+                    String.join(System.lineSeparator() + "  ", pending)));
+      }
+      Time.SYSTEM.sleep(POLL_INTERVAL);
+    }
+  }
+
+  /** Returns one sentence for each connector in which the workers differ from the files. */
+  private List<String> findPending() throws InterruptedException {
+    List<String> pending = new ArrayList<>();
+    Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
+    wanted.forEach(
+        (role, settings) -> {
+          String connector = link.name(role) + " at " + link.sideOf(role).name();
+          RegisteredConnector deployed = found.get(role);
+          if (deployed == null) {
+            pending.add("Create %s.".formatted(connector));
+          } else if (!differingKeys(role, settings, deployed).isEmpty()) {
+            pending.add(
+                "Update %s (%s)."
+                    .formatted(
+                        connector, String.join(", ", differingKeys(role, settings, deployed))));
+          } else if (deployed.isStopped()) {
+            pending.add("Resume %s.".formatted(connector));
+          }
+        });
+    PairLink reverse = link.reversed();
+    workers
+        .find(reverse)
+        .forEach(
+            (role, old) ->
+                pending.add("Delete %s at %s.".formatted(old.name(), reverse.sideOf(role).name())));
+    return pending;
+  }
+
+  /** A platform may add settings of its own, which no pair file can have. */
+  private static Set<String> differingKeys(
+      ConnectorRole role, Map<String, String> settings, RegisteredConnector deployed) {
+    Set<String> keys = new TreeSet<>(settings.keySet());
+    deployed.settings().keySet().stream().filter(role::accepts).forEach(keys::add);
+    keys.removeIf(key -> Objects.equals(settings.get(key), deployed.settings().get(key)));
+    return keys;
+  }
+}
