@@ -13,12 +13,13 @@ umask 077
 unset CDPATH
 cd -- "$1"
 
-for extensions in *.ext; do
-  name=${extensions%.ext}
+for name in a b rest-a rest-b operator; do
+  # A directory of release 1.4.0 has one authority, and no separate certificates for the REST API.
+  if [[ $name == rest-* && ! -e $name.csr ]]; then continue; fi
   authority=ca
   if [ -e "$name-ca.pem" ]; then authority=$name-ca; fi
   openssl x509 -req -in "$name.csr" -CA "$authority.pem" -CAkey "$authority.key" -CAcreateserial -days 365 \
-    -extfile "$extensions" -out "$name.pem"
+    -extfile "$name.ext" -out "$name.pem"
   if [ "$name" != operator ]; then
     openssl pkcs12 -export -in "$name.pem" -inkey "$name.key" -passout env:STORE_PASSWORD -out "$name.p12"
   fi

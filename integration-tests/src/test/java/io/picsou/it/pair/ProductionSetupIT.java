@@ -33,6 +33,8 @@ class ProductionSetupIT {
   private static final Path WORK = TestFiles.workDirectory(ProductionSetupIT.class);
   private static final Duration TIMEOUT = Duration.ofMinutes(3);
   private static final long BUMP = 1_000_000_000_000L;
+  private static final String EXPIRY =
+      "warning: a: the client certificate for the REST API expires";
 
   private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
   private ProductionSites sites;
@@ -79,7 +81,10 @@ class ProductionSetupIT {
       assertThat(sites.admits(other)).as(other).isFalse();
     }
 
-    assertThat(connect(pair, 0, "check")).contains("warning: b: etcd has authentication disabled");
+    sites.shortenOperatorCertificate();
+    assertThat(connect(pair, 0, "check", "a"))
+        .contains("warning: b: etcd has authentication disabled", EXPIRY);
+    sites.renewCertificates();
     Etcdctl.enableAuthentication(b);
     assertThat(run("check"))
         .contains(
@@ -102,12 +107,7 @@ class ProductionSetupIT {
     assertThat(PairFixture.content(a)).isEqualTo(acknowledged);
 
     sites.shortenOperatorCertificate();
-    for (String command : List.of("check", "status")) {
-      assertThat(connect(pair, 0, command))
-          .contains("warning: a: the client certificate for the REST API expires");
-    }
-    sites.renewCertificates();
-    run("status");
+    assertThat(connect(pair, 0, "status")).contains(EXPIRY);
   }
 
   /** Runs a command that must succeed without a warning. */
@@ -118,7 +118,7 @@ class ProductionSetupIT {
   private String run(Consumer<String> listener, String command, String... arguments) {
     String output = connect(pair, listener, 0, command, arguments);
     System.out.printf("$ %s %s%n%s", command, String.join(" ", arguments), output);
-    assertThat(output).doesNotContain("warning");
+    assertThat(output).doesNotContain("warning", "restart the clients");
     return output;
   }
 

@@ -14,7 +14,8 @@ import java.util.List;
  *     truncated at {@link KeyRewriter#MAX_KEYS} + 1 keys, so that callers can detect an overflow
  * @param growth the estimated number of bytes by which the database grows if the outdated keys are
  *     written again
- * @param ownKeys how many keys were left out as the standby's own
+ * @param ownKeys how many keys were left out as the standby's own, or 0 if no client can have seen
+ *     their mod revisions at the source
  * @param floor a revision that all mod revisions exceed
  * @param isCountable whether the checksum covers all keys, so that their number must not change
  */
@@ -44,6 +45,7 @@ record PlainKeys(
     List<Outdated> outdated = new ArrayList<>();
     long growth = 0;
     long ownKeys = 0;
+    boolean hasOutdatedOwnKey = false;
     long allKeys = 0;
     long floor = revision;
     Page page;
@@ -54,6 +56,7 @@ record PlainKeys(
         floor = Math.min(floor, item.revision() - 1);
         if (standby.isOwnKey().test(item)) {
           ownKeys++;
+          hasOutdatedOwnKey |= item.revision() <= lastSeen;
           continue;
         }
         if (!item.leased()) {
@@ -70,7 +73,7 @@ record PlainKeys(
         checksum,
         outdated,
         growth + Storage.copies(growth, largestValueBytes),
-        ownKeys,
+        hasOutdatedOwnKey ? ownKeys : 0,
         floor,
         allKeys == checksum.keys());
   }

@@ -304,7 +304,7 @@ public final class Promotion {
     out.accept(
         String.format(
             Locale.ROOT,
-            "  raising the revision from %,d to %,d",
+            "  raising the revision from %d to %d",
             plan.gap().standby(),
             plan.goal()));
     List<RequestOp> write = emptyWrite(standby);
@@ -318,7 +318,7 @@ public final class Promotion {
     out.accept(
         String.format(
             Locale.ROOT,
-            "Raised the revision to %,d, so that it does not go backwards for the old primary's clients.",
+            "Raised the revision to %d, so that it does not go backwards for the old primary's clients.",
             plan.goal()));
   }
 
@@ -353,7 +353,7 @@ public final class Promotion {
       out.accept(
           String.format(
               Locale.ROOT,
-              "Compacted the history at revision %,d, so that clients that resume a watch must list the keys again.",
+              "Compacted the history at revision %d, so that clients that resume a watch must list the keys again.",
               revision));
       return true;
     }

@@ -36,7 +36,7 @@ final class Readiness {
     }
     return String.format(
         Locale.ROOT,
-        "The source has reached revision %,d, and the standby %,d. A promotion %s, and %s the history.",
+        "The source has reached revision %d, and the standby %d. A promotion %s, and %s the history.",
         plan.gap().source(),
         plan.gap().standby(),
         plan.writes() == 0

@@ -445,7 +445,7 @@ class PromotionChecksIT {
             0,
             key -> false);
     assertThat(Pair.readiness(near))
-        .anyMatch(line -> line.contains("source has reached revision 9,000,"));
+        .anyMatch(line -> line.contains("source has reached revision 9000,"));
     Standby far =
         new Standby(
             plain.config(),
