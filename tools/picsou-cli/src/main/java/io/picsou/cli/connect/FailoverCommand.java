@@ -188,7 +188,7 @@ final class FailoverCommand implements Callable<Integer> {
   }
 
   private String noCopyYet(PairLink reverse, RsmException cause) {
-    return ("%s has no copy yet, because %s cannot become its standby: %s.%nKeep clients away from %2$s."
+    return ("%s has no copy yet at the other site, because %s cannot become its standby: %s.%nKeep clients away from %2$s."
             + " Repeat this command when %2$s is back, which saves any writes that %1$s lacks to a file,"
             + " and makes %2$s the standby.")
         .formatted(to, reverse.to().name(), cause.getMessage().replaceFirst("\\.$", ""));

@@ -62,8 +62,7 @@ final class Scenario {
     Shell.Result status = retry(STATUS, result -> result.exitCode() == 0);
     out.accept("$ " + STATUS);
     status.orThrow().forEach(out);
-    out.accept(
-        "# B has every write that is older than that age, which a heartbeat renews every 5 s.");
+    out.accept("# A disaster now could lose only writes that are newer than that age.");
   }
 
   void printNextSteps() throws IOException, InterruptedException {
