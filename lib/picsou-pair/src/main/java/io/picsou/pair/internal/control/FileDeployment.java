@@ -205,8 +205,8 @@ final class FileDeployment implements Deployment {
       session.say(
           "Deploy the files in %s now, in any order. These changes are needed:"
               .formatted(files.directories()));
-      pending.forEach(each -> session.say("  " + each));
-      session.beginStep("wait for the deployment");
+      pending.forEach(each -> session.say("* " + each));
+      session.beginStep("waiting for the deployment");
       awaitChanges(pending.size());
       session.say("The connectors are deployed.");
       health.onTasksRestarted();
@@ -223,12 +223,12 @@ final class FileDeployment implements Deployment {
         deadline = Time.SYSTEM.now().plus(session.timeout());
       } else if (Time.SYSTEM.now().compareTo(deadline) >= 0) {
         throw RsmException.fatal(
-            "The files in %s were not deployed within %d s. Clients may keep using %s. Deploy the files, then repeat this command, which continues. Still needed:%n  %s"
+            "The files in %s were not deployed within %d s. Clients may keep using %s. Deploy the files, then repeat this command, which continues. Still needed:%n* %s"
                 .formatted(
                     files.directories(),
                     session.timeout().toSeconds(),
                     link.from().name(),
-                    String.join(System.lineSeparator() + "  ", pending)));
+                    String.join(System.lineSeparator() + "* ", pending)));
       }
       Time.SYSTEM.sleep(POLL_INTERVAL);
     }

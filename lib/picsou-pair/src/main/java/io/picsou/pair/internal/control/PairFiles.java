@@ -102,7 +102,7 @@ record PairFiles(Pair pair, Consumer<String> out) {
       }
       for (Path file : obsolete) {
         Files.deleteIfExists(file);
-        out.accept("  Deleted " + file);
+        out.accept("Deleted " + file);
       }
     } catch (IOException e) {
       throw failure(e);
@@ -118,7 +118,7 @@ record PairFiles(Pair pair, Consumer<String> out) {
             .filter(key -> Secrets.isExposed(key, settings.get(key)))
             .toList();
     if (manifests.write(link.name(role), settings, /* isPrivate= */ !secrets.isEmpty())) {
-      out.accept("  Wrote " + file);
+      out.accept("Wrote " + file);
       if (!secrets.isEmpty()) {
         out.accept(
             "warning: That file has the value of %s, so only you can read it. Before you commit it, use a reference such as ${file:PATH:KEY} in %s."
