@@ -40,7 +40,7 @@ public final class DemoComparison implements HeadToHead {
             new ThresholdOptions(Preset.CRASH, null, null),
             FaultMode.CORRECT,
             false),
-        new Workload(BYTES, Source.GENERATOR, 0, false),
+        new Workload(BYTES, Source.GENERATOR, 0, /* durable= */ true),
         TIMING,
         new Hosting(false, Hosting.DEFAULT_JAVA),
         Map.of());

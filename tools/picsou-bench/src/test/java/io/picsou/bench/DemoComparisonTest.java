@@ -23,6 +23,13 @@ class DemoComparisonTest {
   }
 
   @Test
+  void allSystemsWriteWithFsyncAndTheTextSaysSo() {
+    assertThat(brief(result(List.of())))
+        .contains("log files with fsync", "acks=all", "--acks durable")
+        .doesNotContain("memory");
+  }
+
+  @Test
   void aBrokenGuaranteeIsInTheTextAndAmongTheProblems() {
     CompareResult broken = result(List.of("receiver 1 lacks <entry> 7"));
     assertThat(brief(broken)).contains("PROBLEM: PICSOU in round 1: receiver 1 lacks <entry> 7");

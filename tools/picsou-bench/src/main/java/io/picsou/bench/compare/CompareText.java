@@ -54,13 +54,14 @@ public final class CompareText {
   public static String summary(CompareResult result) {
     CompareOptions options = result.parameters();
     return text(
-        "Head to head, a first look: %d+%d replicas, %,d B, acknowledged from memory. Each system"
+        "Head to head, a first look: %d+%d replicas, %,d B. %s Each system"
             + " is measured for %.0f s after a short warm-up, so none reaches its full speed."
             + " KAFKA's %d brokers are two to four times as fast when they are warm."
-            + " `picsou bench compare --bytes %d` gives each system more time.",
+            + " `picsou bench compare --acks durable --bytes %d` gives each system more time.",
         options.clusters().senders(),
         options.clusters().receivers(),
         options.workload().bytes(),
+        acknowledgments(options),
         options.timing().seconds(),
         LocalBrokers.COUNT,
         options.workload().bytes());
@@ -106,13 +107,15 @@ public final class CompareText {
     CompareOptions.Timing timing = options.timing();
     line(
         out,
-        "%d rounds of %.1f s after at least %.1f s of warm-up; %s, %d cores, commit %s",
+        "%d rounds of %.1f s after at least %.1f s of warm-up; %s, %d cores, %s, commit %s",
         timing.rounds(),
         timing.seconds(),
         timing.warmupSeconds(),
         result.environment().cpu(),
         result.environment().cores(),
+        result.environment().picsou(),
         result.environment().commit());
+    out.println(acknowledgments(options));
     network(result, out);
     if (result.ceiling() != null) {
       line(
@@ -122,6 +125,24 @@ public final class CompareText {
           number(result.ceiling().summary().megabytesPerSecond().median()));
     }
     out.println();
+  }
+
+  /** Says when an entry counts as delivered, and what an acknowledgment means in each system. */
+  private static String acknowledgments(CompareOptions options) {
+    String meaning;
+    if (options.workload().target().etcd()) {
+      meaning = "the target's etcd has committed it.";
+    } else if (options.workload().durable()) {
+      meaning = "they have written it to their log files with fsync.";
+    } else {
+      meaning = "it is in their memory, which Picsou's guarantees exclude (see --acks).";
+    }
+    String kafka =
+        " KAFKA's receivers count it in the same way, but its acknowledgment comes from the brokers:"
+            + " with acks=all, every in-sync replica has written it, without fsync.";
+    return "Receivers count and acknowledge an entry when "
+        + meaning
+        + (options.systems().contains(KafkaContender.NAME) ? kafka : "");
   }
 
   private static String target(CompareOptions.Target target) {

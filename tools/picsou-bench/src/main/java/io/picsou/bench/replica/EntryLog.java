@@ -2,6 +2,7 @@ package io.picsou.bench.replica;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.file.FileLogAppender;
+import io.picsou.rsm.file.LogFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
@@ -32,7 +33,7 @@ interface EntryLog extends AutoCloseable {
       return new Memory();
     }
     Path path = Path.of(plan.file());
-    return plan.gaps() ? Gapped.open(path) : new Log(FileLogAppender.open(path));
+    return plan.gaps() ? Gapped.open(path) : new Log(path, Log.SEGMENT_BYTES);
   }
 
   /** Discards the entries. */
@@ -49,11 +50,33 @@ interface EntryLog extends AutoCloseable {
     public void close() {}
   }
 
-  /** Appends to a log file. */
-  record Log(FileLogAppender appender) implements EntryLog {
+  /** Appends to a log, and deletes its old segments, because a warm-up writes tens of gigabytes. */
+  final class Log implements EntryLog {
+    private static final long SEGMENT_BYTES = 64 << 20;
+
+    private final Path path;
+    private final long segmentBytes;
+    private final FileLogAppender appender;
+    private long untrimmedBytes;
+
+    Log(Path path, long segmentBytes) {
+      this.path = path;
+      this.segmentBytes = segmentBytes;
+      this.appender = FileLogAppender.open(path, segmentBytes);
+    }
+
     @Override
     public void append(Frame run) {
       appender.append(run);
+      untrimmedBytes += run.sizeBytes();
+      if (untrimmedBytes >= segmentBytes) {
+        untrimmedBytes = 0;
+        try {
+          LogFiles.trim(path, run.first(), 0);
+        } catch (IOException e) {
+          throw new UncheckedIOException(e);
+        }
+      }
     }
 
     @Override

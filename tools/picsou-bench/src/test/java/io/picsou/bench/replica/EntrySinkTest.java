@@ -82,6 +82,18 @@ class EntrySinkTest {
   }
 
   @Test
+  void aLongLogKeepsOnlyItsNewestSegments(@TempDir Path directory) throws Exception {
+    Path path = directory.resolve("log");
+    try (EntryLog log = new EntryLog.Log(path, 10L * run(1, 10).sizeBytes())) {
+      for (int first = 1; first < 1_000; first += 10) {
+        log.append(run(first, first + 9));
+      }
+      log.force(1_000);
+    }
+    assertThat(LogFiles.verify(path).entries()).isBetween(10L, 250L);
+  }
+
+  @Test
   void durableEntriesAreInTheLogFile(@TempDir Path directory) throws Exception {
     Path file = directory.resolve("log");
     try (EntrySink sink = EntrySink.open(new SinkPlan(file.toString(), false, false))) {
