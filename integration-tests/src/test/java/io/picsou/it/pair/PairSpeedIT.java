@@ -1,0 +1,284 @@
+package io.picsou.it.pair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import com.google.common.io.Closer;
+import io.etcd.jetcd.api.RequestOp;
+import io.picsou.bench.compare.Spread;
+import io.picsou.bench.etcd.EtcdLoad;
+import io.picsou.bench.etcd.TimedWrites;
+import io.picsou.cli.Picsou;
+import io.picsou.it.fixtures.KafkaJvm;
+import io.picsou.it.fixtures.KafkaProcess;
+import io.picsou.it.fixtures.TestFiles;
+import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
+import io.picsou.testkit.ConnectWorkers;
+import io.picsou.testkit.Host;
+import io.picsou.testkit.Jvm;
+import io.picsou.testkit.ServerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.AnnotatedElementContext;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.io.TempDirFactory;
+
+/**
+ * The measurements of a pair that scripts/benchmarks.sh runs, by default at a small size. They
+ * print times, and assert only the data. {@code -Dpicsou.keys} sets the number of keys, {@code
+ * -Dpicsou.seconds} how long the age is sampled, and {@code -Dpicsou.data} the servers' directory.
+ */
+@Tag("slow")
+class PairSpeedIT {
+  private static final int KEYS = Integer.getInteger("picsou.keys", 2_000);
+  private static final int SECONDS = Integer.getInteger("picsou.seconds", 2);
+  private static final int KEYS_PER_REVISION = 20;
+  private static final int KEYS_PER_LEASE = 1_000;
+  private static final int DIRECTORIES = 200;
+  private static final long TTL_SECONDS = 3_600;
+  private static final Duration TIMEOUT = Duration.ofMinutes(10);
+  private static final String QUOTA = "--quota-backend-bytes=" + (8L << 30);
+  private static final String MARKER = "picsou/applied/snapshot/a";
+
+  /** The options that the launcher gives a failover. */
+  private static final List<String> COMMAND_OPTIONS =
+      List.of("-Xms512m", "-Xmx1g", "-XX:+UseParallelGC", "-XX:TieredStopAtLevel=1");
+
+  /** Creates the directory of the servers. */
+  static final class Data implements TempDirFactory {
+    @Override
+    public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext context)
+        throws IOException {
+      return Files.createTempDirectory(
+          Path.of(System.getProperty("picsou.data", "target")).toAbsolutePath(), "picsou-pair");
+    }
+  }
+
+  @TempDir(factory = Data.class)
+  private Path directory;
+
+  private final Closer servers = Closer.create();
+  private EtcdCluster a;
+  private EtcdCluster b;
+  private ConnectWorkers workerOfA;
+  private Path pair;
+
+  @AfterEach
+  void stop() throws IOException {
+    servers.close();
+  }
+
+  @Test
+  void plannedSwitch() throws Exception {
+    startServers(3, "");
+    fill(2_000, 0);
+    Path backup = backUp(a);
+    copy();
+    print("switch without a bump", clientsWait(pair, "b"));
+    assertHasAllKeys(b);
+    print("switch as with a bump", clientsWait(pair, "a", "--skip=revision,rewrite"));
+    assertHasAllKeys(a);
+    restorePrimary(backup);
+  }
+
+  @Test
+  @Tag("newer-etcd")
+  void recovery() throws Exception {
+    startServers(1, "");
+    b.restore(backUp(b), /* sameId= */ true, "--bump-revision=1000000000000", "--mark-compacted");
+    fill(1_000, KEYS / 5);
+    Path backup = backUp(a);
+    copy();
+    a.kill(0);
+    workerOfA.close();
+
+    Path log = directory.resolve("failover.log");
+    List<String> failover = List.of("connect", "failover", pair.toString(), "b", "--lost");
+    try (ServerProcess command = new ServerProcess("failover", Host.loopback("operator"), log)) {
+      long start = System.nanoTime();
+      Process process =
+          command.start(
+              Jvm.withOwnClassPath(COMMAND_OPTIONS).command(Picsou.class.getName(), failover));
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> !process.isAlive() || Files.readString(log).contains("Clients may write"));
+      print("disaster failover", System.nanoTime() - start);
+      await().atMost(TIMEOUT).until(() -> !process.isAlive());
+      assertThat(process.exitValue()).as(Files.readString(log)).isZero();
+      assertThat(log).content().contains("Clients may write");
+    }
+    assertHasAllKeys(b);
+    restorePrimary(backup, "--bump-revision=1000000000", "--mark-compacted");
+  }
+
+  @Test
+  void copyAge() throws Exception {
+    startServers(3, "picsou.bandwidth.limit.bytes.per.second=1250000");
+    fill(2_000, 0);
+    copy();
+    try (TimedWrites writes = new TimedWrites(List.of(a.endpoint(0)), List.of(b.endpoint(0)), 500);
+        EtcdClient client = a.client(0)) {
+      writes.writeOne();
+      await().atMost(TIMEOUT).until(writes::hasLast);
+      try (EtcdLoad load = writes.start(100)) {
+        printAge("in the warm-up", writes);
+        printAge("without a snapshot", writes);
+        client.put(MARKER, SnapshotMarker.BEGIN_PACED.toStringUtf8());
+        printAge("during a snapshot", writes);
+        await("the snapshot has advanced, but not ended")
+            .until(
+                () ->
+                    SnapshotMarker.find(client.get(MARKER).getValue())
+                        .filter(marker -> !marker.isFirst() && !marker.isEnd())
+                        .isPresent());
+        load.stop();
+      }
+      await().atMost(TIMEOUT).until(() -> writes.hasAllAfter(0));
+      writes.verifyAfter(0);
+    }
+    assertHasAllKeys(b);
+  }
+
+  /** Starts etcd and a worker for each site, and one broker. Writes the pair file. */
+  private void startServers(int members, String setting) throws IOException, InterruptedException {
+    a = EtcdCluster.start(directory.resolve("a"), members, QUOTA);
+    servers.register(a::close);
+    b = EtcdCluster.start(directory.resolve("b"), members, QUOTA);
+    servers.register(b::close);
+    KafkaProcess kafka = KafkaProcess.start(directory.resolve("kafka"));
+    servers.register(kafka::close);
+    workerOfA = startWorker("worker-a", kafka);
+    ConnectWorkers workerOfB = startWorker("worker-b", kafka);
+    workerOfA.awaitReady();
+    workerOfB.awaitReady();
+    String sides = PairLines.side("a", a, workerOfA) + PairLines.side("b", b, workerOfB);
+    // TimedWrites uses the second prefix.
+    pair =
+        Files.writeString(
+            directory.resolve("pair.properties"), sides.replace("=app/", "=app/,bench/") + setting);
+  }
+
+  private void copy() {
+    print("first copy", time(pair, "Copying", "has all", "start", "a", "b"));
+  }
+
+  private Path backUp(EtcdCluster cluster) {
+    Path backup = directory.resolve("backup-" + cluster.port(0));
+    Etcdctl.save(cluster, backup);
+    return backup;
+  }
+
+  /** Stops all other servers first, so that the restore has the CPUs to itself. */
+  private void restorePrimary(Path backup, String... flags) throws IOException {
+    servers.close();
+    servers.register(a::close);
+    long start = System.nanoTime();
+    a.restore(backup, /* sameId= */ true, flags);
+    print("restore from a backup", System.nanoTime() - start);
+    assertHasAllKeys(a);
+  }
+
+  private static void printAge(String when, TimedWrites writes) throws InterruptedException {
+    List<Double> ages = new ArrayList<>();
+    long start = System.nanoTime();
+    while (System.nanoTime() - start < Duration.ofSeconds(SECONDS).toNanos()) {
+      Thread.sleep(20);
+      long written = writes.readNewestNanos();
+      ages.add((double) (System.nanoTime() - written));
+    }
+    Spread age = Spread.of(ages.stream());
+    print("median age " + when, (long) age.median());
+    print("maximum age " + when, (long) age.max());
+  }
+
+  private static long clientsWait(Path pair, String... arguments) {
+    return time(pair, "Stop all clients", "Clients may write", "failover", arguments);
+  }
+
+  /** Runs a command, and returns the nanoseconds between two of its lines. */
+  private static long time(Path pair, String from, String to, String command, String... arguments) {
+    Map<String, Long> printedAt = new ConcurrentHashMap<>();
+    Consumer<String> listener =
+        output ->
+            Stream.of(from, to)
+                .filter(output::contains)
+                .forEach(text -> printedAt.putIfAbsent(text, System.nanoTime()));
+    System.out.print(PairFixture.connect(pair, listener, 0, command, arguments));
+    return printedAt.get(to) - printedAt.get(from);
+  }
+
+  private static void print(String what, long nanos) {
+    System.out.printf(Locale.ROOT, "result: %,d keys, %s: %.2f s%n", KEYS, what, nanos / 1e9);
+  }
+
+  /**
+   * Fills the primary as Kubernetes does: names are random, values compress well, and keys share
+   * leases.
+   */
+  private void fill(int bytes, int leasedKeys) {
+    Random random = new Random(1);
+    byte[] noise = new byte[bytes / 8];
+    long lease = 0;
+    try (EtcdClient client = a.client(0)) {
+      for (int first = 0; first < KEYS; first += KEYS_PER_REVISION) {
+        List<RequestOp> puts = new ArrayList<>();
+        for (int i = first; i < Math.min(KEYS, first + KEYS_PER_REVISION); i++) {
+          boolean leased = i < leasedKeys;
+          if (leased && i % KEYS_PER_LEASE == 0) {
+            lease = client.grant(TTL_SECONDS);
+          }
+          String key =
+              "app/%s/%03d/%016x"
+                  .formatted(leased ? "events" : "pods", i % DIRECTORIES, random.nextLong());
+          random.nextBytes(noise);
+          puts.add(
+              EtcdClient.putOp(key, HexFormat.of().formatHex(noise).repeat(4), leased ? lease : 0));
+        }
+        client.txn(puts);
+      }
+      client.compact(client.revision());
+    }
+  }
+
+  private static void assertHasAllKeys(EtcdCluster cluster) {
+    try (EtcdClient client = cluster.client(0)) {
+      assertThat(client.count("app/")).isEqualTo(KEYS);
+    }
+  }
+
+  private ConnectWorkers startWorker(String name, KafkaProcess kafka) throws IOException {
+    Path plugins = directory.resolve(name + "-plugins");
+    TestFiles.unpack(TestFiles.sourceArchive(), plugins);
+    TestFiles.unpack(TestFiles.sinkArchive(), plugins);
+    Map<String, String> settings = ThreeHosts.requiredSettings(kafka.bootstrap(), plugins);
+    settings.put("group.id", name);
+    for (String store : List.of("config", "offset", "status")) {
+      settings.put(store + ".storage.topic", name + "-" + store);
+      settings.put(store + ".storage.replication.factor", "1");
+    }
+    ConnectWorkers worker =
+        new ConnectWorkers(
+            directory, List.of(Host.loopback(name)), KafkaJvm.USUAL.withHeap("2g"), settings);
+    servers.register(worker::close);
+    worker.start();
+    return worker;
+  }
+}
