@@ -1,6 +1,6 @@
 # Targets for people and for continuous integration. `make test` is for every change, `make test-all` for releases.
 .NOTPARALLEL:
-.PHONY: test test-ci test-all soak life-cycle check build dist format docs charts api install install-all images up down compose-check clean
+.PHONY: test test-ci test-production test-all test-etcd soak life-cycle check build dist format docs charts api install install-all images up down compose-check clean
 
 MVN := mvn -B -ntp
 
@@ -13,17 +13,26 @@ check:                   ## formatting, static analysis, Javadoc and ShellCheck,
 	$(MVN) -q clean
 	$(MVN) -Dorg.slf4j.simpleLogger.defaultLogLevel=warn -T2 -Pchecks,sbom,release -DskipTests verify
 
-test-ci: install         ## the slow tests that CI runs: Testcontainers, the upgrade, the life cycle and Compose; needs root
+test-ci: install         ## the slow tests that CI runs: failover, Testcontainers, the upgrade, the life cycle and Compose; needs root
 	scripts/install-engine.sh
-	scripts/with-containers.sh scripts/run-tests.sh test-ci -Dgroups='ci & !newer-etcd' $(SLOW)
-	scripts/run-tests.sh test-ci-newer-etcd -Dgroups='ci & newer-etcd' $(NEWER_ETCD)
+	MODULES='libraries tools' scripts/run-tests.sh test-ci-modules -Dgroups='ci & !newer-etcd' $(SLOW)
+	MODULES=system scripts/with-containers.sh scripts/run-tests.sh test-ci-system -Dgroups='ci & !newer-etcd' $(SLOW)
+	MODULES=system scripts/run-tests.sh test-ci-newer-etcd -Dgroups='ci & newer-etcd' $(NEWER_ETCD)
 	scripts/with-containers.sh scripts/compose.sh check
 
-test-all: install-all check  ## the checks and all tests, with fixed seeds; needs root
+test-production:         ## the installation guide, with all servers of two secured sites
+	MODULES=system scripts/run-tests.sh test-production -Dgroups=newer-etcd -Dit.test=ProductionSetupIT $(NEWER_ETCD)
+
+test-all: install-all    ## the checks and all tests with fixed seeds, or some PARTS of them; needs root
 	scripts/with-containers.sh scripts/test-all.sh $(SLOW) $(SIZES) $(if $(SEED),$(call seeds,$(SEED)))
 
+test-etcd:               ## the fast tests and those for a newer etcd, with the RELEASE of etcd, such as 3.6.17; needs Go
+	etcd=$$(scripts/install-etcd-release.sh $(RELEASE)) && \
+	  scripts/run-tests.sh test-etcd -Dgroups='!slow | newer-etcd' -Dpicsou.etcd="$$etcd"
+
 soak: install            ## the random tests with fresh seeds, to search for new bugs
-	scripts/run-tests.sh soak -Dgroups='seeded & !newer-etcd' $(SIZES) $(FRESH_SEEDS)
+	scripts/run-tests.sh soak -Dgroups='seeded & !newer-etcd' $(SIZES) $(FRESH_SEEDS) $(SEED_HOOK)
+	scripts/run-tests.sh soak-properties -DskipITs -Dgroups='!seeded' $(FRESH_SEEDS) $(SEED_HOOK)
 	$(MAKE) life-cycle
 
 life-cycle: install      ## a real pair through STEPS random steps with a fresh seed, or through the steps of PLAN
@@ -34,7 +43,10 @@ life-cycle: install      ## a real pair through STEPS random steps with a fresh 
 SLOW := -Psbom $(if $(ALGORAND),-Dpicsou.algorand='$(ALGORAND)')
 SIZES := -Dpicsou.rounds=5 -Dpicsou.histories=1000
 seeds = -Dpicsou.first=$(1) -Dpicsou.seed=$(1)
-FRESH_SEEDS = $(call seeds,$(or $(SEED),$(shell date +%s)))
+FRESH_SEED := $(or $(SEED),$(shell date +%s))
+FRESH_SEEDS = $(call seeds,$(FRESH_SEED)) -Dpicsou.property.seed=$(FRESH_SEED)
+# PropertySeed passes the seed to jqwik.
+SEED_HOOK := -Dmaven.test.additionalClasspath='$(CURDIR)/lib/picsou-core/target/test-classes'
 NEWER_ETCD = -Dpicsou.etcd="$$(scripts/install-newer-etcd.sh)"
 
 build:                   ## jars and plugin archives, unpacked in build/plugins, without tests

@@ -1,22 +1,38 @@
 #!/usr/bin/env bash
-# test-all.sh MAVEN_OPTION... runs every test. A stage that fails does not stop the later ones, so one run reports all failures.
+# test-all.sh MAVEN_OPTION... runs the checks and every test, or the parts that PARTS names. A part that fails does not stop the
+# later ones, so one run reports all failures.
 set -euo pipefail
 unset CDPATH
 cd "$(dirname "$0")/.."
 . scripts/lib.sh
 
-failed=()
+all="check modules system newer-etcd alone compose"
+read -ra parts <<<"${PARTS:-$all}"
+for part in "${parts[@]}"; do
+  [[ " $all " == *" $part "* ]] || die "there is no part '$part'; there are: $all"
+done
 
-stage() {
-  scripts/run-tests.sh "$@" || failed+=("$1")
+# run PART MAVEN_OPTION...
+run() {
+  local tests=(scripts/run-tests.sh "test-$1" "${@:2}") ordinary='-Dgroups=!alone & !newer-etcd'
+  case "$1" in
+    check) make check ;;
+    modules) MODULES="libraries tools" "${tests[@]}" "$ordinary" ;;
+    system) MODULES=system "${tests[@]}" "$ordinary" ;;
+    newer-etcd) "${tests[@]}" -Dgroups=newer-etcd -Dpicsou.etcd="$(scripts/install-newer-etcd.sh)" ;;
+    alone) JOBS=1 "${tests[@]}" -Dgroups=alone -Djunit.jupiter.execution.parallel.enabled=false ;;
+    compose) make compose-check ;;
+  esac
 }
 
-stage test-all -Dgroups='!alone & !newer-etcd' "$@"
-stage test-newer-etcd -Dgroups=newer-etcd -Dpicsou.etcd="$(scripts/install-newer-etcd.sh)" "$@"
-JOBS=1 stage test-alone -Dgroups=alone -Djunit.jupiter.execution.parallel.enabled=false "$@"
-scripts/compose.sh check || failed+=(compose)
+failed=()
+for part in "${parts[@]}"; do
+  began=$SECONDS
+  run "$part" "$@" || failed+=("$part")
+  say "$part took $((SECONDS - began)) s"
+done
 
 if [ "${#failed[@]}" -gt 0 ]; then
   scripts/failed-tests.sh
-  die "these stages have failed: ${failed[*]}"
+  die "these parts have failed: ${failed[*]}"
 fi

@@ -8,6 +8,10 @@ on:
 permissions:
   contents: read
 
+env:
+  # Its real Algorand blocks are not in the repository. Any other skipped test fails the run.
+  MAY_SKIP: RecordedBlocksIT
+
 jobs:
   test:
     runs-on: ubuntu-24.04
@@ -15,7 +19,14 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [test-all, soak]
+        target:
+          - test-all PARTS=modules
+          - test-all PARTS=system
+          - test-all PARTS=newer-etcd
+          - test-all PARTS='check alone compose'
+          - test-etcd RELEASE=3.6.17
+          - test-etcd RELEASE=3.7.0
+          - soak
     steps:
       - uses: actions/checkout@v5
         with:
@@ -28,7 +39,8 @@ jobs:
           java-version: "17"
           cache: maven
       - run: make ${{ matrix.target }}
-      - if: failure()
+      # The reports also have the time of each test.
+      - if: always()
         uses: actions/upload-artifact@v4
         with:
           name: ${{ matrix.target }}-logs

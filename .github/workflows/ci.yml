@@ -12,10 +12,23 @@ concurrency:
   group: ci-${{ github.ref }}
   cancel-in-progress: ${{ github.event_name == 'pull_request' }}
 
+env:
+  # Its real Algorand blocks are not in the repository. Any other skipped test fails the run.
+  MAY_SKIP: RecordedBlocksIT
+
 jobs:
   test:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    strategy:
+      fail-fast: false
+      matrix:
+        include:
+          - { target: check, java: 17 }
+          - { target: test, java: 17 }
+          - { target: test, java: 25 }
+          - { target: test-ci, java: 17 }
+          - { target: test-production, java: 17 }
     steps:
       - uses: actions/checkout@v5
         with:
@@ -25,13 +38,14 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: "17"
+          java-version: ${{ matrix.java }}
           cache: maven
-      - run: .ci/run
-      - if: failure()
+      - run: make ${{ matrix.target }}
+      # The reports also have the time of each test.
+      - if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: test-logs
+          name: ${{ matrix.target }}-${{ matrix.java }}-logs
           path: |
             target/*.log
             **/target/*-reports

@@ -36,6 +36,7 @@ class ProductionScriptsIT {
   }
 
   @Test
+  @Tag("ci")
   void aBumpReplacesASeparateLogAndTheClusterId() throws Exception {
     String wal = "--wal-dir=" + directory.resolve("wal");
     Path snapshot = directory.resolve("standby.db");

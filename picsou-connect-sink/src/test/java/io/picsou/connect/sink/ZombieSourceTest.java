@@ -55,6 +55,8 @@ class ZombieSourceTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
+  @Tag("ci")
   void anApplierGetsEveryEntry(long seed) {
     Random random = new Random(seed);
     for (int step = 0; step < 10; step++) {
@@ -73,6 +75,8 @@ class ZombieSourceTest {
 
   @ParameterizedTest
   @MethodSource("seeds")
+  @Tag("slow")
+  @Tag("ci")
   void aSenderOffersAndReplaysEveryEntry(long seed) {
     Random random = new Random(seed);
     for (int step = 0; step < 10; step++) {

@@ -96,6 +96,7 @@ class RejoinIT {
 
   @ParameterizedTest(name = "compacted: {0}")
   @ValueSource(booleans = {false, true})
+  @Tag("ci")
   void theNextMirrorFinishesIt(boolean compacted) {
     interruptBefore(3);
     expireAtA(queue.get(0));
@@ -118,6 +119,7 @@ class RejoinIT {
 
   @ParameterizedTest
   @ValueSource(ints = {1, 3})
+  @Tag("ci")
   void aConcurrentWriteIsKept(int transaction) {
     assertThatThrownBy(() -> rejoin(transaction, () -> atA.put(queue.get(0), "late")))
         .isInstanceOf(RefusedException.class)

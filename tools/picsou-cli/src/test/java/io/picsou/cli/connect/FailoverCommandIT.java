@@ -75,6 +75,7 @@ class FailoverCommandIT {
   }
 
   @Test
+  @Tag("ci")
   void clientsMoveAndNothingIsLostOrOld() throws Exception {
     clients.writeTo(a);
     refusesToReplaceKeysOfOthers();
@@ -135,6 +136,7 @@ class FailoverCommandIT {
 
   @ParameterizedTest(name = "with digests: {0}")
   @ValueSource(booleans = {true, false})
+  @Tag("ci")
   void aLinkIsNotResumedAfterThePrimaryHasLostWrites(boolean proves) throws Exception {
     Files.writeString(pair, Files.readString(pair) + "etcd.history.proof=" + proves + "\n");
     operator.connect(0, "start", "a", "b");
@@ -319,6 +321,7 @@ class FailoverCommandIT {
   }
 
   @Test
+  @Tag("ci")
   void theSnapshotOfAWipedPrimaryIsNotDrained() throws Exception {
     operator.connect(0, "start", "a", "b");
     operator.connect(0, "stop");

@@ -89,6 +89,7 @@ class PlannedSwitchIT {
   }
 
   @Test
+  @Tag("ci")
   void clientsSwitchThereAndBackWithoutANewCopy() {
     clients.pauseFor(Duration.ZERO);
     // From the second switch on, the old primary has the digest of an earlier link.
@@ -208,6 +209,7 @@ class PlannedSwitchIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"Clients may write", STAYS})
+  @Tag("ci")
   void lateWritesToTheOldPrimaryAreKept(String lastLine) {
     operator.switchUntil("b", lastLine);
     atA.put("late", "1", atA.grant(TTL));
@@ -226,6 +228,7 @@ class PlannedSwitchIT {
   }
 
   @Test
+  @Tag("ci")
   void aDeletionInThePrimaryAtTheFencePreventsTheSwitch() {
     deleteAt("Fenced", atA);
     assertThat(operator.connect(1, "failover", "b")).contains("a has changed", "large/1");

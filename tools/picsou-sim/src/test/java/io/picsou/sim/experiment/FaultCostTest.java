@@ -46,6 +46,8 @@ class FaultCostTest {
 
   @ParameterizedTest
   @MethodSource("fewCrashes")
+  @Tag("slow")
+  @Tag("ci")
   void crashesLeaveTheRemainingCapacityInUse(FaultCost cost) throws InterruptedException {
     assertThat(cost.utilization()).as("%s", cost).isGreaterThanOrEqualTo(MIN_UTILIZATION);
   }
@@ -59,6 +61,8 @@ class FaultCostTest {
 
   @ParameterizedTest
   @MethodSource("fewBehaviors")
+  @Tag("slow")
+  @Tag("ci")
   void aFaultyReplicaCostsLittleMoreThanADeadOne(FaultCost cost) throws InterruptedException {
     assertThat(cost.utilization())
         .as("%s", cost)

@@ -170,6 +170,8 @@ class HandoverTest {
   }
 
   @Test
+  @Tag("slow")
+  @Tag("ci")
   void everyCommandWorksAfterTheLossOfAWorker() throws InterruptedException {
     for (int seed = 0; seed < 40; seed++) {
       Random random = new Random(seed);
@@ -425,6 +427,8 @@ class HandoverTest {
   /** A stop takes no lock, because it must work without etcd. */
   @ParameterizedTest
   @ValueSource(strings = {"0", "012"})
+  @Tag("slow")
+  @Tag("ci")
   void aStopAtAnyPointOfAStartLeavesALinkThatResumes(String members) throws InterruptedException {
     Map<String, String> file = file("0", members, false);
     AtomicInteger left = new AtomicInteger();
