@@ -56,7 +56,7 @@ public final class CompareText {
     return text(
         "Head to head, a first look: %d+%d replicas, %,d B. %s Each system"
             + " is measured for %.0f s after a short warm-up, so none reaches its full speed."
-            + " KAFKA's %d brokers are two to four times as fast when they are warm."
+            + " KAFKA's %d brokers need minutes to warm up, so the ratios to it are far too high."
             + " `picsou bench compare --acks durable --bytes %d` gives each system more time.",
         options.clusters().senders(),
         options.clusters().receivers(),
