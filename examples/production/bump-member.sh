@@ -8,7 +8,7 @@ fail() {
   exit 2
 }
 
-usage="Usage: $0 SNAPSHOT REVISIONS --data-dir DIRECTORY [--wal-dir DIRECTORY]
+usage="Usage: $0 SNAPSHOT REVISIONS --data-dir DIRECTORY --wal-dir DIRECTORY|none
   --name NAME --initial-advertise-peer-urls URLS --initial-cluster MEMBERS"
 [[ $# -ge 2 && $2 =~ ^[1-9][0-9]{0,17}$ ]] || fail "$usage"
 snapshot=$1 revisions=$2 data='' wal='' name='' urls='' members=''
@@ -18,7 +18,7 @@ while [ "$#" -gt 0 ]; do
   [ "$#" -ge 2 ] || fail "$usage"
   case $1 in
     --data-dir) data=$(realpath -- "$2") ;;
-    --wal-dir) wal=$(realpath -- "$2") ;;
+    --wal-dir) wal=$2 ;;
     --name) name=$2 ;;
     --initial-advertise-peer-urls) urls=$2 ;;
     --initial-cluster) members=$2 ;;
@@ -26,14 +26,23 @@ while [ "$#" -gt 0 ]; do
   esac
   shift 2
 done
-[[ $data && $name && $urls && $members ]] || fail "$usage"
-wal=${wal:-$data/member/wal}
+[[ $data && $wal && $name && $urls && $members ]] || fail "$usage"
+# Only the operator knows which log is in use, because an earlier restore may have left an unused one.
+if [ "$wal" = none ]; then wal=$data/member/wal; else wal=$(realpath -m -- "$wal"); fi
 
 # etcd derives the cluster ID from the token. The restored members therefore reject one that still has
 # its old data, or that was restored from another snapshot or with another number.
 token=bump-$({ cat -- "$snapshot" && echo "$revisions"; } | sha256sum | cut -c1-12)
 
-[ ! -e "$data/member.before-$token" ] || fail "This bump was already run in $data."
+for leftover in "$data"/bump-*.*; do
+  suffix=before-$(basename "${leftover%.*}")
+  [ ! -e "$leftover" ] || fail "A bump was interrupted. Keep the member stopped, undo that bump, and repeat this command:
+  1. If $data/member.$suffix exists, put it in the place of $data/member.
+  2. If $wal.$suffix exists, put it in the place of $wal.
+  3. Delete $leftover."
+done
+[ ! -e "$data/member.before-$token" ] ||
+  fail "This bump was already run in $data, with the cluster token $token. Another bump needs a new snapshot."
 [ -f "$data/member/snap/db" ] || fail "$data is not the data directory of an etcd member."
 # A member would replay its old write-ahead log over the restored keys, which sets values back.
 logs=("$wal"/*.wal)

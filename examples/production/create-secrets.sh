@@ -11,6 +11,13 @@ fi
 umask 077
 unset CDPATH
 scripts=$(cd -- "$(dirname "$0")" && pwd)
+if [ "$#" -eq 4 ]; then
+  STORE_PASSWORD=$("$scripts/read-secret.sh" "$4" store.password)
+  if ! LC_ALL=C grep -qE '^[ -~]{6,}$' <<<"$STORE_PASSWORD"; then
+    echo "Java needs a store.password of at least six characters, all in ASCII." >&2
+    exit 2
+  fi
+fi
 # This fails if the directory exists, so that a second run cannot replace the authorities.
 mkdir -- "$1"
 if [ "$#" -eq 4 ]; then

@@ -37,12 +37,12 @@ record ProductionScripts(Path directory) {
     return Files.readString(log);
   }
 
-  void bumpMember(EtcdCluster cluster, int member, Path snapshot, long revisions, String... more)
+  void bumpMember(EtcdCluster cluster, int member, Path snapshot, long revisions, String wal)
       throws IOException, InterruptedException {
     List<String> arguments =
         new ArrayList<>(List.of(snapshot.toString(), Long.toString(revisions)));
     arguments.addAll(cluster.restoreFlags(member));
-    arguments.addAll(List.of(more));
+    arguments.add("--wal-dir=" + wal);
     run("bump-member.sh", arguments.toArray(String[]::new));
   }
 }

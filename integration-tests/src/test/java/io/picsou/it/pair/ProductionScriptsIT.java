@@ -38,9 +38,9 @@ class ProductionScriptsIT {
   @Test
   @Tag("ci")
   void aBumpReplacesASeparateLogAndTheClusterId() throws Exception {
-    String wal = "--wal-dir=" + directory.resolve("wal");
+    String wal = directory.resolve("wal").toString();
     Path snapshot = directory.resolve("standby.db");
-    try (EtcdCluster cluster = EtcdCluster.start(directory, 1, wal)) {
+    try (EtcdCluster cluster = EtcdCluster.start(directory, 1, "--wal-dir=" + wal)) {
       PairFixture.put(cluster, "app/order", "paid");
       Etcdctl.save(cluster, snapshot);
       PairFixture.put(cluster, "app/only-in-the-old-log", "1");
@@ -48,11 +48,15 @@ class ProductionScriptsIT {
       assertThatThrownBy(() -> scripts.bumpMember(cluster, 0, snapshot, BUMP, wal))
           .hasMessageContaining("Stop all members");
       cluster.kill(0);
-      assertThatThrownBy(() -> scripts.bumpMember(cluster, 0, snapshot, BUMP))
+      assertThatThrownBy(() -> scripts.bumpMember(cluster, 0, snapshot, BUMP, "none"))
           .hasMessageContaining("Pass the --wal-dir");
       Path damaged = Files.writeString(directory.resolve("damaged.db"), "text");
       assertThatThrownBy(() -> scripts.bumpMember(cluster, 0, damaged, BUMP, wal))
           .hasMessageContaining("the member is unchanged");
+      Path leftover = Files.createDirectory(directory.resolve("m0/bump-1.tmp"));
+      assertThatThrownBy(() -> scripts.bumpMember(cluster, 0, snapshot, BUMP, wal))
+          .hasMessageContaining("was interrupted");
+      Files.delete(leftover);
 
       scripts.bumpMember(cluster, 0, snapshot, BUMP, wal);
 

@@ -182,7 +182,7 @@ class ProductionSetupIT {
     int[] members = IntStream.range(0, standby.size()).toArray();
     IntStream.of(members).forEach(standby::kill);
     for (int member : members) {
-      new ProductionScripts(WORK).bumpMember(standby, member, snapshot, revisions);
+      new ProductionScripts(WORK).bumpMember(standby, member, snapshot, revisions, "none");
     }
     standby.restartAll(members);
   }

@@ -79,7 +79,7 @@ class GettingStartedIT {
             + quote(TestFiles.newestKafkaLibs());
     try (Terminal demo = new Terminal("newest", script)) {
       assertThat(demo.awaitExit(0))
-          .contains("The longest pause was", "Clients had to wait", "OK: B is the primary");
+          .contains("The longest pause was", "Clients could have resumed", "OK: B is the primary");
     }
     assertThat(HOME.resolve("tmp")).isEmptyDirectory();
   }

@@ -195,7 +195,8 @@ class FailoverTopologyIT {
     assertThat(picsou(0, "promote", b, "--source", a))
         .containsOnlyOnce("Stop all clients")
         .containsOnlyOnce("may write")
-        .containsSubsequence("Fenced", "Fenced", "Compacted", "Compacted", "Clients may write to");
+        .containsSubsequence(
+            "Fenced", "Fenced", "Verified", "Compacted", "Verified", "Clients may write to");
     assertThat(picsou(0, "promote", b, "--source", a)).containsOnlyOnce("may write");
   }
 

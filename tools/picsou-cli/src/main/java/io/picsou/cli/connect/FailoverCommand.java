@@ -188,9 +188,9 @@ final class FailoverCommand implements Callable<Integer> {
   }
 
   private String noCopyYet(PairLink reverse, RsmException cause) {
-    return ("%s has no copy yet at the other site, because %s cannot become its standby: %s.%nKeep clients away from %2$s."
-            + " Repeat this command when %2$s is back, which saves any writes that %1$s lacks to a file,"
-            + " and makes %2$s the standby.")
-        .formatted(to, reverse.to().name(), cause.getMessage().replaceFirst("\\.$", ""));
+    return ("%s runs without a standby, so %1$s has no copy yet at the other site: %s.%nKeep clients away from %s."
+            + " Repeat this command when %3$s is back. That leaves the keys of %1$s unchanged, saves any writes that"
+            + " only %3$s has to a file, and overwrites %3$s to make it the standby.")
+        .formatted(to, cause.getMessage().replaceFirst("\\.$", ""), reverse.to().name());
   }
 }

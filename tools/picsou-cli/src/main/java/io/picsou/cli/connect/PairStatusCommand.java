@@ -16,6 +16,7 @@ import io.picsou.pair.internal.model.ConnectorRole;
 import io.picsou.pair.internal.model.Pair;
 import io.picsou.pair.internal.model.PairLink;
 import io.picsou.pair.internal.model.Side;
+import io.picsou.pair.internal.progress.Background;
 import io.picsou.pair.internal.progress.ProgressOutput;
 import io.picsou.pair.internal.rest.RegisteredConnector;
 import io.picsou.pair.internal.rest.RestSecurity;
@@ -230,6 +231,8 @@ final class PairStatusCommand implements Callable<Integer> {
       }
     }
     problems.addAll(PairReport.problemsOf(found.values()));
+    Background<List<String>> warnings =
+        new Background<>(() -> askWarnings(link, clusters, sites.size() == 2));
     Placement placement = new Placement(link, found, askPaths(clusters.get(link.to()), found));
     boolean hasCopy = copy != null && copy.isStandby();
     return new PairReport(
@@ -243,7 +246,7 @@ final class PairStatusCommand implements Callable<Integer> {
                 placement.risks().stream().map(Placement.Risk::text),
                 placement.missingReports().stream())
             .toList(),
-        askWarnings(link, clusters, sites.size() == 2));
+        warnings.await(Duration.ofSeconds(timeoutSeconds + 1)).orElse(List.of()));
   }
 
   /** Asks only the servers that have answered. A check that fails does not affect the exit code. */

@@ -1,5 +1,6 @@
 package io.picsou.cli.status;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.picsou.pair.internal.rest.RegisteredConnector;
 import java.io.PrintWriter;
 import java.util.ArrayList;
@@ -23,7 +24,7 @@ public record PairReport(
     Boolean survivesWorkerLoss,
     List<String> problems,
     List<String> risks,
-    List<String> warnings) {
+    @JsonInclude(JsonInclude.Include.NON_EMPTY) List<String> warnings) {
   /** Returns what {@code picsou status} reports about connectors without their metrics. */
   public static List<String> problemsOf(Collection<RegisteredConnector> connectors) {
     List<String> problems = new ArrayList<>();

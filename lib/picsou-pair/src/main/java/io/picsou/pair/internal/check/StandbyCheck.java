@@ -41,10 +41,10 @@ public record StandbyCheck(PairLink link, Function<Side, EtcdConnection> etcd) {
                 .formatted(link.to(), link.from())));
   }
 
-  /** With such a gap, one side has been bumped or must be, and a bump replaces the compaction. */
+  /** Once one side is bumped, each standby has to be, and a bump replaces the compaction. */
   private boolean reliesOnBumps() throws InterruptedException {
-    long gap = Probes.revision(client(link.from())) - Probes.revision(client(link.to()));
-    return Math.abs(gap) > RevisionGap.MAX_CLOSABLE;
+    return Math.max(Probes.revision(client(link.from())), Probes.revision(client(link.to())))
+        >= RevisionGap.BUMP;
   }
 
   private KvClient client(Side side) throws InterruptedException {

@@ -63,6 +63,7 @@ final class Scenario {
     out.accept("$ " + STATUS);
     status.orThrow().forEach(out);
     out.accept("# A disaster now could lose only writes that are newer than that age.");
+    out.accept("# \"Survive\" means that replication would continue.");
   }
 
   void printNextSteps() throws IOException, InterruptedException {
@@ -96,8 +97,9 @@ final class Scenario {
     kill(sandbox.a.pids());
     sandbox.a.kill();
     sandbox.a.deleteData();
+    out.accept("# The demo has also deleted the data directories of A.");
     out.accept(
-        "# --lost promotes B to primary without waiting for A. The epoch counts such promotions.");
+        "# --lost promotes B to primary without waiting for A, which is its source. The epoch counts such promotions.");
     long start = System.nanoTime();
     AtomicLong waited = new AtomicLong();
     shell.show(
@@ -108,12 +110,16 @@ final class Scenario {
           }
         });
     out.accept(
-        "# Clients had to wait %s from the start of that command."
+        "# The time in that output is that of the last heartbeat from A, so its age includes the outage.");
+    out.accept(
+        "# One key was not written again with the others, because restoring its lease does that.");
+    out.accept(
+        "# Clients could have resumed on B %s after the start of that command."
             .formatted(seconds(waited.get())));
 
     step("Verify the keys and the lease in B.");
     String listing = AT_B + "get --prefix " + Sandbox.PREFIX;
-    out.accept("$ " + listing);
+    out.accept("$ " + listing + "    # the output is omitted");
     verifyKeys(written, shell.run(listing).orThrow());
     out.accept("# The %d keys and their values are those written to A.".formatted(written.size()));
     verifyLease();
@@ -138,7 +144,9 @@ final class Scenario {
       longest = Math.max(longest, System.nanoTime() - acknowledged);
       Thread.sleep(POLL_MILLIS);
     } while (System.nanoTime() - start < WRITING.toNanos());
-    out.accept("# Every write reached B. The longest pause was %s.".formatted(seconds(longest)));
+    out.accept(
+        "# Every write reached B. The longest pause was %s, between a put in A and its arrival in B."
+            .formatted(seconds(longest)));
   }
 
   /** Compares the output of {@code etcdctl get}, in which keys and values alternate. */
@@ -165,6 +173,7 @@ final class Scenario {
     if (lease == 0) {
       throw new IOException(LOCK + " has no lease in B.");
     }
+    out.accept("# The new lease ID comes from: " + AT_B + "get " + LOCK + " -w fields");
     List<String> lines = shell.show(AT_B + "lease timetolive %016x --keys".formatted(lease));
     if (Long.parseLong(find("TTL\\((\\d+)s\\)", lines)) != TTL_SECONDS) {
       throw new IOException("The lease of " + LOCK + " has another TTL in B than it had in A.");

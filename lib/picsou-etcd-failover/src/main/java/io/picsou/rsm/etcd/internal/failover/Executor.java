@@ -109,7 +109,8 @@ public final class Executor {
           .operator()
           .say(
               ("Next, bump the revision of %s by %d, as docs/install.md#bump-a-standby describes."
-                      + " Until then, watches would miss events after a failover to %1$s.")
+                      + " Until then, watches would miss events after a failover to %1$s."
+                      + " A bump restores the whole cluster, so make it only if no client writes any key to %1$s.")
                   .formatted(target().name(), gap.bump()));
     }
   }

@@ -123,14 +123,16 @@ final class Promoter {
       return Outcome.STALE;
     }
     Standby standby = check.fencedStandby(request, promoting);
+    Optional<String> copyAge = check.describeCopyAge(request, standby);
 
     try {
       check.promotion().prepareClients(standby, ownership, operator::say);
     } catch (OwnershipLostException e) {
       operator.say("This command no longer owns the promotion of %s.".formatted(target.name()));
       return Outcome.STALE;
+    } finally {
+      copyAge.ifPresent(operator::say);
     }
-    check.reportCopyAge(request, standby);
     try {
       Optional<ReverseLog> log = context.replication().reverseLog();
       if (log.isPresent()) {

@@ -13,6 +13,7 @@ import io.picsou.rsm.etcd.internal.records.RoleRecord.Branch;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Gathers what a {@link Promotion} needs to know about the target, and checks that the target
@@ -61,17 +62,18 @@ final class PromotionCheck {
   /** Prints how ready the target is, for a dry run. It then fails if {@link #check} would. */
   void report(Request request, ClusterState state) throws InterruptedException {
     Standby standby = standby(request, state);
-    reportCopyAge(request, standby);
+    describeCopyAge(request, standby).ifPresent(operator::say);
     promotion.report(standby, operator::say);
   }
 
   /** Says which writes a promotion without the primary can lose. It needs only the target. */
-  void reportCopyAge(Request request, Standby standby) throws InterruptedException {
+  Optional<String> describeCopyAge(Request request, Standby standby) throws InterruptedException {
     if (request instanceof Request.PromoteLost) {
       ByteString key = CopyAge.key(target.config(), standby.checkpointKey());
-      operator.say(
+      return Optional.of(
           CopyAge.describe(target.name(), CopyAge.read(target.etcd(), key), Instant.now()));
     }
+    return Optional.empty();
   }
 
   private Standby standby(Request request, ClusterState state) throws InterruptedException {

@@ -318,7 +318,7 @@ public final class Promotion {
     out.accept(
         String.format(
             Locale.ROOT,
-            "Raised the revision to %d, so that it does not go backwards for the old primary's clients.",
+            "Raised the revision to %d, which is the old primary's last known one plus a margin, so that it does not go backwards for clients.",
             plan.goal()));
   }
 
@@ -353,7 +353,7 @@ public final class Promotion {
       out.accept(
           String.format(
               Locale.ROOT,
-              "Compacted the history at revision %d, so that clients that resume a watch must list the keys again.",
+              "Compacted the whole cluster's history at revision %d, so that clients that resume a watch must list the keys again.",
               revision));
       return true;
     }

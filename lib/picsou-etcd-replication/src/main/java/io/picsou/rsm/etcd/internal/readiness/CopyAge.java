@@ -73,7 +73,7 @@ public final class CopyAge implements AutoCloseable {
           .formatted(standby);
     }
     double age = seconds(completeUntil.get(), now);
-    return "The copy in %s is complete up to %s, which is %s. Later writes to its source may be lost."
+    return "The copy in %s is complete up to %s, which is %s. Only writes that its source accepted after that time can be lost."
         .formatted(
             standby,
             completeUntil.get().truncatedTo(ChronoUnit.SECONDS),

@@ -18,7 +18,7 @@ public record RevisionGap(long source, long standby) {
    * The unit of the recommended {@code --bump-revision}. No cluster gets this far by writing, so a
    * bumped standby stays ahead of its source.
    */
-  private static final long BUMP = 1_000_000_000_000L;
+  public static final long BUMP = 1_000_000_000_000L;
 
   /** Returns the size of the gap, or 0 if the standby is ahead. */
   public long size() {
