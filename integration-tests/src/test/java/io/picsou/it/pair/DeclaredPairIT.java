@@ -91,6 +91,7 @@ class DeclaredPairIT {
   }
 
   private void changeSettings() throws IOException {
+    pair.connect(0, "status");
     assertThat(pair.connect(1, "stop")).contains("Nothing was changed");
     edit(text -> text + "poll.max.records=500\n");
     assertThat(runAndDeploy("start", "a", "b"))
@@ -98,7 +99,7 @@ class DeclaredPairIT {
         .doesNotContain("Copying");
     edit(text -> text + "topic.creation.default.retention.ms=700000000\n");
     assertThat(pair.connect(1, "start", "a", "b"))
-        .contains("handover", "--replace")
+        .contains("change of topic.creation.default.retention.ms needs a handover", "--replace")
         .doesNotContain("Wrote");
     assertFollows(pair.a, pair.b);
   }
@@ -108,7 +109,9 @@ class DeclaredPairIT {
    * ends.
    */
   private void replaceARunningLink() {
-    pair.connect(1, "start", "a", "b", "--replace", IMPATIENT);
+    assertThat(pair.connect(1, "start", "a", "b", "--replace", IMPATIENT))
+        .contains("needs --allow-incomplete");
+    assertThat(pair.connect(1, "status")).contains("not all deployed");
     write(pair.a);
     operator.deploy("a");
     assertThat(pair.connect(1, "start", "a", "b", "--replace", "--give-up=8"))

@@ -23,6 +23,7 @@ import io.picsou.pair.internal.rest.RestSecurity;
 import io.picsou.rsm.etcd.internal.failover.CopyProgress;
 import io.picsou.rsm.etcd.internal.failover.SiteStatus;
 import io.picsou.rsm.etcd.internal.failover.StandbyHistory;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
@@ -230,6 +231,12 @@ final class PairStatusCommand implements Callable<Integer> {
             .forEach(role -> problems.add(link.name(role) + " is not registered."));
       }
     }
+    if (pair.isDeclared() && clusters.size() == 2 && lacksDeployment(link, copy, found)) {
+      problems.add(
+          0,
+          "The current connectors are not all deployed, which can cause the other problems. To list what is missing, run: picsou connect start %s %s %s"
+              .formatted(pair.argument(), link.from(), link.to()));
+    }
     problems.addAll(PairReport.problemsOf(found.values()));
     Background<List<String>> warnings =
         new Background<>(() -> askWarnings(link, clusters, sites.size() == 2));
@@ -309,5 +316,25 @@ final class PairStatusCommand implements Callable<Integer> {
     } else if (maxAgeSeconds > 0 && copy.ageSeconds() > maxAgeSeconds) {
       problems.add("The copy is older than %d s.".formatted(maxAgeSeconds));
     }
+  }
+
+  /** Returns whether the workers lack a connector of the link that the standby has recorded. */
+  private static boolean lacksDeployment(
+      PairLink direction, SiteStatus copy, Map<ConnectorRole, RegisteredConnector> found) {
+    if (copy == null || copy.record() == null || copy.record().role() != RoleRecord.Role.STANDBY) {
+      return false;
+    }
+    PairLink recorded =
+        new PairLink(
+            direction.pair(),
+            direction.from(),
+            direction.to(),
+            copy.record().upstream().link(),
+            0,
+            0,
+            false);
+    return Stream.of(ConnectorRole.values())
+        .anyMatch(
+            role -> !found.containsKey(role) || !recorded.owns(role, found.get(role).settings()));
   }
 }

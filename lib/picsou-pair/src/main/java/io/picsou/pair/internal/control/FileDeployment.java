@@ -7,8 +7,10 @@ import io.picsou.pair.internal.progress.Time;
 import io.picsou.pair.internal.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Replication.Position;
+import io.picsou.rsm.etcd.internal.failover.SiteStatus;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.runner.InvalidConfigurationException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -73,7 +75,8 @@ final class FileDeployment implements Deployment {
       files.check(observer.ownLinks());
     }
     if (steps.contains(new Step.CreateConnectors())
-        && session.logNames().inUse(link).contains(link.log())) {
+        && session.logNames().inUse(link).contains(link.log())
+        && isObservationCurrent()) {
       throw RsmException.fatal(
           "%s cannot continue its copy with the declared connectors. Nothing was changed. If %s has the data to keep, %s"
               .formatted(link.to().name(), link.from().name(), LinkUpdate.newCopy(link)));
@@ -84,6 +87,14 @@ final class FileDeployment implements Deployment {
     if (request instanceof Request.Switch && steps.contains(new Step.Confirm())) {
       requireRunningLink();
     }
+  }
+
+  /**
+   * Another command may have begun a link and written its files since. The plan then fails at the
+   * lock, and is made again.
+   */
+  private boolean isObservationCurrent() throws InterruptedException {
+    return Objects.equals(observer.targetRecord(), SiteStatus.read(session.standby(link)).record());
   }
 
   /** Clients must not stop while only a deployment could deliver their last writes. */
@@ -116,7 +127,8 @@ final class FileDeployment implements Deployment {
     if (update.needsHandover()) {
       throw LinkUpdate.refusal(
           link,
-          "Another number of members, other topics or another record format need a handover. That changes offsets, which files cannot do.");
+          "A change of %s needs a handover. That changes offsets, which files cannot do."
+              .formatted(update.reasonForHandover()));
     }
     update.check(/* validates= */ false);
     Stream.of(ConnectorRole.values()).forEach(role -> wanted.put(role, update.settings(role)));
@@ -167,6 +179,14 @@ final class FileDeployment implements Deployment {
   public void start(PairLink created, LinkHealth.Origin origin, Position applied)
       throws InterruptedException {
     session.repairs(created).recordDeclared(isRequestedCopy);
+    RoleRecord before = observer.targetRecord();
+    if (origin == LinkHealth.Origin.NEW_COPY
+        && before != null
+        && before.role() == RoleRecord.Role.STANDBY) {
+      session.say(
+          "warning: Until the files are deployed and the new copy has ended, a failover to %s needs --allow-incomplete, and cannot restore all leases."
+              .formatted(link.to().name()));
+    }
     declare();
     health.onStarted(created, origin, applied);
   }
@@ -223,7 +243,7 @@ final class FileDeployment implements Deployment {
         deadline = Time.SYSTEM.now().plus(session.timeout());
       } else if (Time.SYSTEM.now().compareTo(deadline) >= 0) {
         throw RsmException.fatal(
-            "The files in %s were not deployed within %d s. Clients may keep using %s. Deploy the files, then repeat this command, which continues. Still needed:%n* %s"
+            "The files in %s were not deployed within %d s. Clients may keep using %s. Deploy the files, prune the connectors that have none, and repeat this command, which continues. Still needed:%n* %s"
                 .formatted(
                     files.directories(),
                     session.timeout().toSeconds(),

@@ -147,6 +147,16 @@ final class LinkUpdate {
     return needsHandover;
   }
 
+  /** Names the settings that ask for a handover, without those that the handover itself changes. */
+  String reasonForHandover() throws InterruptedException {
+    LinkUpdate inPlace =
+        new LinkUpdate(workers, link.inGeneration(link.generation() - 1), registered, false);
+    return inPlace.changes(SettingKind.HANDOVER).stream()
+        .map(Change::key)
+        .distinct()
+        .collect(Collectors.joining(", "));
+  }
+
   private List<Change> changes() {
     List<Change> changes = new ArrayList<>();
     for (ConnectorRole role : ConnectorRole.values()) {

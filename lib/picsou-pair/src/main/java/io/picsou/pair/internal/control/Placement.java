@@ -123,6 +123,9 @@ public record Placement(
       return "List three members in %s.etcd.endpoints, and run three workers"
           .formatted(side.name());
     }
+    if (link.pair().isDeclared()) {
+      return "With three workers up, spread the tasks: stop and resume the connectors by a deployment";
+    }
     return "With three workers up, spread the tasks: picsou connect stop %s && picsou connect start %1$s %s %s"
         .formatted(link.pair().argument(), link.from().name(), link.to().name());
   }
