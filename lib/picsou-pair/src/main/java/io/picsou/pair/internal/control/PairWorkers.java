@@ -257,7 +257,7 @@ public final class PairWorkers {
         .filter(
             offset -> {
               Object recorded = offset.get(OffsetLinkSetting.FIELD);
-              return recorded == null || link.id().isEmpty()
+              return (recorded == null || link.id().isEmpty())
                   ? tiedTo.ownsOffsetOf(recorded)
                   : link.id().equals(recorded);
             })
