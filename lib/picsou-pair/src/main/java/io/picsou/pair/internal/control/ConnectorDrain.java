@@ -34,6 +34,10 @@ record ConnectorDrain(
     PairLink link,
     Map<ConnectorRole, RegisteredConnector> found,
     Duration timeout) {
+  ConnectorDrain {
+    reconciler = reconciler.forPromotion();
+  }
+
   private interface Work {
     void run() throws InterruptedException;
   }

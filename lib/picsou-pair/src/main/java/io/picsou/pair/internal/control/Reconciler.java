@@ -13,6 +13,7 @@ import io.picsou.pair.internal.planner.ConnectorPlanner;
 import io.picsou.pair.internal.planner.Goal;
 import io.picsou.pair.internal.planner.Journal;
 import io.picsou.pair.internal.planner.LinkState;
+import io.picsou.pair.internal.progress.Background;
 import io.picsou.pair.internal.progress.ProgressOutput;
 import io.picsou.pair.internal.progress.Time;
 import io.picsou.pair.internal.rest.RegisteredConnector;
@@ -39,6 +40,7 @@ public final class Reconciler {
   private final PairLink link;
   private final ProgressOutput out;
   private final Time time;
+  private final boolean abandonsStops;
 
   /** The following describe the last goal, also after an exception. */
   private final Map<ConnectorRole, List<Long>> offsets = new EnumMap<>(ConnectorRole.class);
@@ -47,10 +49,25 @@ public final class Reconciler {
   private long received;
 
   Reconciler(PairWorkers workers, PairLink link, ProgressOutput out, Time time) {
+    this(workers, link, out, time, /* abandonsStops= */ false);
+  }
+
+  private Reconciler(
+      PairWorkers workers, PairLink link, ProgressOutput out, Time time, boolean abandonsStops) {
     this.workers = workers;
     this.link = link;
     this.out = out;
     this.time = time;
+    this.abandonsStops = abandonsStops;
+  }
+
+  /**
+   * Returns a reconciler that abandons an unanswered stop once its goal holds without it. After the
+   * loss of a broker, tasks can recover minutes before the workers can write to their config topic.
+   * Only a promotion may do that, because the stop can still take effect later.
+   */
+  Reconciler forPromotion() {
+    return new Reconciler(workers, link, out, time, /* abandonsStops= */ true);
   }
 
   /**
@@ -80,7 +97,14 @@ public final class Reconciler {
     try (ProgressOutput.Waiting waiting = out.beginWait()) {
       while (true) {
         Action action = ConnectorPlanner.next(goal, state, journal);
-        if (action instanceof Call call) {
+        if (action instanceof Call call
+            && abandonsStops
+            && call.operation() == Action.Operation.STOP) {
+          if (!stopUnlessReached(call, goal, standby)) {
+            return Action.REACHED;
+          }
+          journal = journal.with(call, false, time.now());
+        } else if (action instanceof Call call) {
           journal = journal.with(call, send(call, standby), time.now());
         } else if (action instanceof Wait wait) {
           waiting.set(wait.subject());
@@ -95,6 +119,43 @@ public final class Reconciler {
         received = Math.max(received, state.received());
       }
     }
+  }
+
+  /** Returns false if it has abandoned the request. */
+  private boolean stopUnlessReached(Call stop, Goal goal, Standby standby)
+      throws InterruptedException {
+    changes.add(stop);
+    Duration overdueAt = time.now().plus(ConnectCluster.OPTIONAL_TIMEOUT);
+    Background<Call> request =
+        new Background<>(
+            () -> {
+              workers.change(link, stop);
+              return stop;
+            });
+    try {
+      while (request.poll(POLL_INTERVAL).isEmpty()) {
+        if (time.now().compareTo(overdueAt) >= 0 && holds(goal, standby) && !request.isDone()) {
+          // A request to resume would hang as well, or overtake this one.
+          changes.remove(changes.size() - 1);
+          out.say(
+              ("warning: The workers have not confirmed the stop of %s, which is no longer needed."
+                      + " It may still take effect, so run picsou connect start if %s is not promoted.")
+                  .formatted(link.name(stop.role()), link.to().name()));
+          return false;
+        }
+      }
+      return true;
+    } finally {
+      request.cancel();
+    }
+  }
+
+  /** Whether a command that began now would have nothing to do. */
+  private boolean holds(Goal goal, Standby standby) throws InterruptedException {
+    LinkState state = observe(goal, standby);
+    received = Math.max(received, state.received());
+    return ConnectorPlanner.next(goal, state, Journal.begin(state, time.now()))
+        .equals(Action.REACHED);
   }
 
   /** Whether the last goal has ended after a stop. That may take effect even if it has failed. */

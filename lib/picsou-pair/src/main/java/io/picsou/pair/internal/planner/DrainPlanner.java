@@ -194,7 +194,8 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
   }
 
   /**
-   * A repair that has begun is finished even if the proof arrives, or the sink would stay stopped.
+   * A repair that has taken effect is finished even if the proof arrives, or the sink would stay
+   * stopped.
    */
   private Optional<Action> continueRepair() {
     return Stream.of(CONFIGURE, STOP, RESUME).anyMatch(each -> journal.has(each, ETCD_SINK))

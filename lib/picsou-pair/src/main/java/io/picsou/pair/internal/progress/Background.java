@@ -31,9 +31,13 @@ public final class Background<T> {
    * @param timeout counts from the start, so the waits for concurrent requests do not add up
    */
   public Optional<T> await(Duration timeout) throws InterruptedException {
+    return poll(timeout.minus(Time.SYSTEM.now().minus(startedAt)));
+  }
+
+  /** Like {@link #await}, but the timeout counts from this call. */
+  public Optional<T> poll(Duration timeout) throws InterruptedException {
     try {
-      Duration left = timeout.minus(Time.SYSTEM.now().minus(startedAt));
-      return Optional.of(task.get(left.toNanos(), TimeUnit.NANOSECONDS));
+      return Optional.of(task.get(timeout.toNanos(), TimeUnit.NANOSECONDS));
     } catch (TimeoutException e) {
       return Optional.empty();
     } catch (ExecutionException e) {

@@ -20,6 +20,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -127,6 +128,21 @@ class ConnectorDrainTest {
     // Only the offsets can tell a stalled sink from one without a topic.
     model.setCut(fault == Fault.FAILED_SINK);
     assertThat(drain().verdict()).isEqualTo(Verdict.FAILED);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"LOST_TASKS", "PHANTOM_TASKS"})
+  @Timeout(60)
+  void anUnansweredRepairDoesNotBlockASinkThatRecovers(Fault fault) throws InterruptedException {
+    inject(fault);
+    model.blockStops();
+
+    assertThat(drain()).isEqualTo(Action.REACHED);
+
+    assertThat(model.checkpoint()).isEqualTo(model.received());
+    assertThat(model.slowRequests()).isEmpty();
+    assertThat(model.output())
+        .anyMatch(line -> line.contains("not confirmed the stop of a-to-b-etcd-sink"));
   }
 
   @Test

@@ -37,9 +37,9 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * The workers, topics and clusters of one link from a to b, without threads or sockets. An entry is
- * its sequence number. An assertion fails if a real task would fail, or if an entry is lost. The
- * sink works only while the command sleeps, or in {@link #settle}, so a drain that ends early is
+ * The workers, topics and clusters of one link from a to b, without sockets. An entry is its
+ * sequence number. An assertion fails if a real task would fail, or if an entry is lost. The sink
+ * works only while the command sleeps, or in {@link #settle}, so a drain that ends early is
  * noticed.
  */
 final class LinkModel implements Standby {
@@ -55,6 +55,7 @@ final class LinkModel implements Standby {
   private final List<String> output = new ArrayList<>();
   private Predicate<Map<String, String>> failsSink = sink -> false;
   private boolean isCut;
+  private boolean blocksStops;
   private String forbiddenMethod = "";
 
   /** The topics that have lost records, and so may have gaps. */
@@ -389,7 +390,25 @@ final class LinkModel implements Standby {
     return offsets.get(role).keySet();
   }
 
-  private RestResponse answer(PairLink link, Request request) {
+  /**
+   * No stop is answered. A minute passes in that request, and Connect restarts the sink's tasks.
+   */
+  void blockStops() {
+    blocksStops = true;
+  }
+
+  /** The lock keeps the command from observing the model while a blocked request changes it. */
+  private synchronized RestResponse answer(PairLink link, Request request)
+      throws InterruptedException {
+    if (blocksStops && request.path().endsWith("/stop")) {
+      unassigned.remove(ETCD_SINK);
+      phantoms.remove(ETCD_SINK);
+      running.add(ETCD_SINK);
+      IntStream.range(0, 60).forEach(second -> time.sleep(Duration.ofSeconds(1)));
+      while (blocksStops) {
+        wait();
+      }
+    }
     if (request.method().equals(forbiddenMethod)) {
       return new RestResponse(403, "forbidden");
     }

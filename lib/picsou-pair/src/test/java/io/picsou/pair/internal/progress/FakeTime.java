@@ -9,7 +9,7 @@ public final class FakeTime implements Time {
   private static final Duration LIMIT = Duration.ofHours(1);
 
   private final Runnable afterSleep;
-  private Duration now = Duration.ZERO;
+  private volatile Duration now = Duration.ZERO;
 
   public FakeTime(Runnable afterSleep) {
     this.afterSleep = afterSleep;
@@ -21,7 +21,7 @@ public final class FakeTime implements Time {
   }
 
   @Override
-  public void sleep(Duration duration) {
+  public synchronized void sleep(Duration duration) {
     // Whole seconds keep long waits cheap.
     now = now.plusSeconds(Math.max(1, duration.toSeconds()));
     assertThat(now).as("every wait ends").isLessThan(LIMIT);
