@@ -3,6 +3,7 @@ package io.picsou.it.golden;
 import static io.picsou.rsm.etcd.EtcdClient.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.connect.config.internal.FailureCode;
 import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.source.internal.capture.CaptureOffset;
 import io.picsou.connect.source.internal.capture.PrefixList;
@@ -12,6 +13,7 @@ import io.picsou.rsm.etcd.EtcdRevision.Operation;
 import io.picsou.rsm.etcd.internal.entries.DecodedEntry;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -102,6 +104,15 @@ class GoldenEntriesTest {
     assertThat(StoredRecord.read(release.resolve("capture.jsonl")))
         .anyMatch(record -> record.offset().containsKey("settings"))
         .anyMatch(record -> record.partition().equals(PrefixList.PARTITION));
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_5_0)
+  void theFailuresOfTasksAreRecognized(Path release) throws IOException {
+    List<String> messages = Files.readAllLines(release.resolve("failures.txt"));
+
+    assertThat(messages).map(FailureCode.MISSING_PARTITION::isIn).containsExactly(true, false);
+    assertThat(messages).map(FailureCode.MISSING_ENTRIES::isIn).containsExactly(false, true);
   }
 
   private static Operation put(String key, String value) {

@@ -2,6 +2,7 @@ package io.picsou.it.golden;
 
 import static io.picsou.rsm.etcd.EtcdClient.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
@@ -31,6 +32,7 @@ import io.picsou.rsm.etcd.internal.timeline.Anchor;
 import io.picsou.rsm.etcd.internal.timeline.AppliedHistory;
 import io.picsou.rsm.etcd.internal.timeline.Lineage;
 import java.io.IOException;
+import java.lang.reflect.Method;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,6 +40,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.platform.commons.support.ReflectionSupport;
 
 /** The keys that all releases have stored in etcd. */
 class GoldenKeysTest {
@@ -275,6 +278,44 @@ class GoldenKeysTest {
         .filteredOn(each -> each.upstream().link().equals("-"))
         .map(each -> each.upstream().baseRevision())
         .containsOnly(promoted.branch().promotedAt());
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_5_0)
+  void theRandomNumberOfAFirstTimelineIsRead(Path release) throws IOException {
+    Lineage lineage = Lineage.parse(last(values(release, "proof-a", LOG.pastTimelines())));
+    long number = lineage.timelines().get(0).number();
+
+    assertThat(number).isGreaterThan(Integer.MAX_VALUE);
+    assertThat(number % 1_000_000_000).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_5_0)
+  void aPacedSnapshotIsRecognizedUntilItEnds(Path release) throws IOException {
+    List<ByteString> values = values(release, "paced-a", LOG.snapshotMarker());
+
+    assertThat(values).map(SnapshotMarker::isMarker).containsExactly(false, true, true, true);
+    assertThat(values).map(SnapshotMarker::isPacing).containsExactly(true, true, true, false);
+    // A promotion reads only the mod revision of this key.
+    assertThat(values(release, "paced-b", LOG.unchanged())).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_5_0)
+  void aManifestThatOnlyCountsThePlainKeysIsRead(Path release) throws Exception {
+    ByteString key = LeaseKeys.of(MIRROR_CHECKPOINT, APPLIED).promotion("manifest");
+    // The class is package-private.
+    Method decode =
+        Class.forName("io.picsou.rsm.etcd.internal.promotion.Manifest")
+            .getDeclaredMethod("decode", ByteString.class);
+
+    assertThat(values(release, "bumped-b", key))
+        .map(each -> ReflectionSupport.invokeMethod(decode, null, each))
+        .extracting("plainKeys", "plainSum", "leased.keys", "isAttached")
+        .containsExactly(
+            tuple(3L, null, Samples.SESSIONS + 1L, false),
+            tuple(3L, null, Samples.SESSIONS + 1L, true));
   }
 
   /** Parses role records, and asserts that storing them again would keep all of their fields. */

@@ -1,17 +1,24 @@
 package io.picsou.it.golden;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.source.AlgorandSourceTask;
 import io.picsou.connect.source.EtcdSourceTask;
 import io.picsou.connect.source.FileSourceTask;
 import io.picsou.connect.source.ResilientDbSourceTask;
+import io.picsou.core.entry.Entry;
 import io.picsou.rsm.algorand.FakeAlgod;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.internal.failover.RepairStore;
+import io.picsou.rsm.etcd.internal.timeline.DivergedException;
+import io.picsou.rsm.etcd.internal.timeline.HistoryGuard;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -138,6 +145,65 @@ class GoldenRecordsIT {
       String key = "picsou/applied/digest/a";
       assertThat(Files.readAllLines(release.resolve("proof-b.keys")))
           .contains(key + "\t" + etcd.get(key).getValue().toStringUtf8());
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_5_0)
+  void theEtcdSourceResumesOnlyFromAnOffsetOfItsLink(Path release) throws IOException {
+    List<StoredRecord> log = records(release, "declared");
+    try (EtcdCluster cluster = EtcdCluster.start(directory, 1);
+        EtcdClient etcd = cluster.client(0)) {
+      Map<String, String> settings =
+          Tasks.with(Samples.DECLARED_LOG, "etcd.endpoints", cluster.endpoint(0));
+      Samples.writeFirstRevisions(etcd);
+
+      assertResumes(new EtcdSourceTask(), settings, log);
+      settings.put("offsets.link.id", "another");
+      try (Tasks.Source source =
+          new Tasks.Source(new EtcdSourceTask(), settings, log.get(0).offset())) {
+        assertThat(source.first(1).get(0).offset()).containsEntry("seq", 1L);
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_5_0)
+  void aStandbyRefusesAClusterWithoutAnAnchorAfterAGap(Path release) throws Exception {
+    StoredRecord unanchored = records(release, "declared").get(1);
+    unanchored.headers().put("picsou.seq", "1000");
+    Entry entry = new RecordDecoder("a").toFrame(unanchored.consumed(0)).entries().get(0);
+    try (EtcdCluster cluster = EtcdCluster.start(directory, 1);
+        EtcdClient etcd = cluster.client(0);
+        LinkStandby standby = LinkStandby.connect(cluster.endpoint(0))) {
+      Tasks.applyWholeLink(cluster.endpoint(0), records(release, "proof"), etcd);
+      HistoryGuard guard = new HistoryGuard(standby.etcd(), standby.site().sinkKeys());
+      guard.moveTo(etcd.get("picsou/applied/a"), 0);
+
+      assertThatThrownBy(() -> guard.add(entry)).isInstanceOf(DivergedException.class);
+      // Without the digest 0, it is an entry of an older source, which is accepted.
+      guard.add(Entry.of(entry.sequence(), entry.payload()));
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_5_0)
+  void commandsReadTheStateOfADeclaredLink(Path release) throws Exception {
+    try (EtcdCluster cluster = EtcdCluster.start(directory, 1);
+        EtcdClient etcd = cluster.client(0);
+        LinkStandby standby = LinkStandby.connect(cluster.endpoint(0))) {
+      List<Boolean> awaitsDeployment = new ArrayList<>();
+      for (String line : Files.readAllLines(release.resolve("declared-b.keys"))) {
+        String[] write = line.split("\t", 2);
+        etcd.put(write[0], write[1]);
+        if (standby.repairs().isDeclared()) {
+          awaitsDeployment.add(RepairStore.awaitsDeployment(standby.site()));
+        }
+      }
+
+      assertThat(awaitsDeployment).containsExactly(true, false);
+      assertThat(RepairStore.hasUnusedTopic(standby.site(), Samples.LINK_ID)).isTrue();
+      assertThat(standby.floor().read(standby.etcd())).isEqualTo(1);
     }
   }
 

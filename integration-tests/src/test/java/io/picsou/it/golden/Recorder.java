@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.picsou.cli.Picsou;
+import io.picsou.connect.config.internal.FailureCode;
 import io.picsou.connect.source.AlgorandSourceTask;
 import io.picsou.connect.source.EtcdCdcSourceTask;
 import io.picsou.connect.source.EtcdSourceTask;
@@ -16,6 +17,7 @@ import io.picsou.core.protocol.Peer;
 import io.picsou.rsm.algorand.FakeAlgod;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.internal.failover.RepairStore;
 import io.picsou.rsm.etcd.internal.history.RaftPosition;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
@@ -80,6 +82,65 @@ public final class Recorder {
     recorder.withKeysOf("proof", recorder::proof);
     recorder.withKeysOf("rejoin", Recorder::rejoin);
     recorder.requestsAndReports();
+    recorder.withKeysOf("declared", recorder::declared);
+    recorder.withKeysOf("paced", Recorder::paced);
+    recorder.withKeysOf("bumped", Recorder::bumped);
+    recorder.failures();
+  }
+
+  /** The entries before a link's first anchor, and what commands record in its standby. */
+  private void declared(Cluster a, Cluster b) throws IOException, InterruptedException {
+    Samples.writeFirstRevisions(a.etcd);
+    source(
+        "declared",
+        new EtcdSourceTask(),
+        Tasks.with(Samples.DECLARED_LOG, "etcd.endpoints", a.endpoint),
+        3);
+    try (LinkStandby standby = LinkStandby.connect(b.endpoint)) {
+      standby.floor().write(standby.etcd(), b.etcd.revision());
+      b.etcd.txn(standby.site().resetSinkOperations(Samples.LINK_ID, b.etcd.revision()));
+      RepairStore.recordNewTopic(standby.site(), Samples.LINK_ID);
+      standby.repairs().recordDeclared(/* isRequestedCopy= */ true);
+      standby.repairs().recordDeployed();
+    }
+  }
+
+  /** A paced snapshot of two chunks, whose keys the target already has. */
+  private static void paced(Cluster a, Cluster b) {
+    Map<String, String> settings = Tasks.with(Samples.ETCD_LOG, "etcd.endpoints", a.endpoint);
+    String marker = "picsou/applied/snapshot/a";
+    a.etcd.put("/shop/a", "x".repeat(100_000));
+    a.etcd.put("/shop/b", "x".repeat(100_000));
+    try (Tasks.Source source = new Tasks.Source(new EtcdSourceTask(), settings, null)) {
+      source.first(2);
+      a.etcd.put(marker, SnapshotMarker.BEGIN_PACED.toStringUtf8());
+      source.pollUntil(any -> a.etcd.get(marker).getValue().toStringUtf8().endsWith(" end"));
+      List<StoredRecord> log = source.pollUntil(after(a.etcd.put("/shop/c", "3") - 1));
+      Tasks.applyToEtcd(b.endpoint, log, () -> b.etcd.count("/shop/") == 3);
+    }
+  }
+
+  /** A planned switch to a standby whose revision was ahead of the primary's before the copy. */
+  private static void bumped(Cluster a, Cluster b) {
+    long lease = a.etcd.grant(Samples.TTL_SECONDS);
+    for (int i = 0; i < Samples.SESSIONS; i += 100) {
+      a.etcd.txn(
+          IntStream.range(i, i + 100)
+              .mapToObj(n -> EtcdClient.putOp("/shop/session/" + n, "", lease))
+              .toList());
+    }
+    for (long i = a.etcd.revision() + 100; i > 0; i--) {
+      b.etcd.put("filler", "");
+    }
+    rejoin(a, b);
+  }
+
+  private void failures() throws IOException {
+    Files.write(
+        output.resolve("failures.txt"),
+        List.of(
+            FailureCode.MISSING_PARTITION.addTo("A source has failed."),
+            FailureCode.MISSING_ENTRIES.addTo("A sink has failed.")));
   }
 
   /** A link that proves its history, and whose source restarts, which begins another timeline. */

@@ -58,6 +58,16 @@ final class Samples {
   static final String LINK_ID = "a-to-b-20260131-235959-3fa2c1-r1";
   static final Map<String, String> LINK_LOG = Map.of("rsm.id", "a", "topic.link.id", LINK_ID);
 
+  /** The source of a link that ties its offsets to its ID, and proves its history. */
+  static final Map<String, String> DECLARED_LOG =
+      Map.of(
+          "rsm.id", "a",
+          "topic.link.id", "link-1",
+          "offsets.link.id", "link-1",
+          "etcd.history.proof", "true",
+          "etcd.forward.applied", "true",
+          "etcd.on.restore", "fail");
+
   static final String TEXT = "first\n\nthird é\r\n";
 
   /** The role of a cluster that was promoted because its primary had been restored. */
@@ -71,6 +81,9 @@ final class Samples {
   /** The digest in the offset of a source that may not write to its restored cluster. */
   static final OffsetDigest RESTORED_DIGEST =
       new OffsetDigest(REVISION + ":91c5e0b2d1f3a764", new RaftPosition(0, 0, -1_790));
+
+  /** With more leased keys than these, a promotion records that they are attached. */
+  static final int SESSIONS = 10_000;
 
   static final int CHUNK_BYTES = 921_600;
 
