@@ -3,6 +3,7 @@ package io.picsou.it.pair;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.TestFiles;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
@@ -20,9 +21,15 @@ import org.junit.jupiter.api.Test;
 class DrainReportsIT {
   private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
+  /** A commit ends the worker's poll, and a report must not depend on that. */
+  private static final Map<String, String> RARE_COMMITS =
+      Map.of("offset.flush.interval.ms", "3600000");
+
   @Test
   void aRealWorkerReportsTheEndOnlyIfItsBrokerAnswers() throws Exception {
-    try (PairFixture pair = new PairFixture(TestFiles.workDirectory(DrainReportsIT.class));
+    try (PairFixture pair =
+            new PairFixture(
+                TestFiles.workDirectory(DrainReportsIT.class), KafkaJvm.USUAL, RARE_COMMITS);
         KvClient standby =
             new KvClient(
                 EtcdConfig.of(Map.of(EtcdConfig.ENDPOINTS, pair.b.endpoints())), TIMEOUT)) {

@@ -18,6 +18,7 @@ import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -46,6 +47,13 @@ final class PairFixture implements AutoCloseable {
   }
 
   PairFixture(Path directory, KafkaJvm broker) throws IOException {
+    this(directory, broker, Map.of());
+  }
+
+  PairFixture(Path directory, KafkaJvm broker, Map<String, String> workerOverrides)
+      throws IOException {
+    Map<String, String> settings = new HashMap<>(WORKER_SETTINGS);
+    settings.putAll(workerOverrides);
     this.directory = directory;
     Path plugins = directory.resolve("plugins");
     TestFiles.unpack(TestFiles.sourceArchive(), plugins);
@@ -63,7 +71,7 @@ final class PairFixture implements AutoCloseable {
               "w",
               kafka.bootstrap(),
               plugins,
-              WORKER_SETTINGS,
+              settings,
               KafkaJvm.USUAL.withJmx(jmxPort));
       servers.register(worker::close);
     } catch (RuntimeException e) {

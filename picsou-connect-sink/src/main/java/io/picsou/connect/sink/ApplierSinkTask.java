@@ -147,7 +147,6 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     config = settings.parse(props);
     startReading(props, config.getString(RsmSettings.ID));
     prepare(config, decoder.rsm());
-    context.timeout(POLL_TIMEOUT.toMillis());
   }
 
   @Override

@@ -4,6 +4,7 @@ import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.sink.internal.metrics.ConsumerLag;
 import io.picsou.connect.sink.internal.metrics.SinkTaskMetrics;
+import io.picsou.connect.sink.internal.partition.PerPartitionSinkTask;
 import io.picsou.connect.sink.internal.topic.DroppedRecordDetector;
 import io.picsou.connect.sink.internal.topic.KnownPosition;
 import io.picsou.connect.sink.internal.topic.PartitionConsumer;
@@ -103,6 +104,7 @@ abstract class ReplicaSinkTask extends SinkTask {
     filter = new RecordFilter(context, props);
     reset();
     taskMetrics.start(context, props, metrics());
+    context.timeout(PerPartitionSinkTask.UNASSIGNED_POLL_MILLIS);
   }
 
   @Override
@@ -140,6 +142,7 @@ abstract class ReplicaSinkTask extends SinkTask {
   @Override
   public final void put(Collection<SinkRecord> batch) {
     if (consumer == null) {
+      context.timeout(PerPartitionSinkTask.UNASSIGNED_POLL_MILLIS);
       return;
     }
     dropped.onPut(batch);

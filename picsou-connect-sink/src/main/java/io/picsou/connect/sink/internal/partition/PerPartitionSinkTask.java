@@ -21,6 +21,13 @@ import org.apache.kafka.connect.sink.SinkTask;
  * replica i's copy of the log. Partitions are assigned and revoked individually.
  */
 public abstract class PerPartitionSinkTask extends SinkTask {
+  /**
+   * The poll timeout of a task without partitions. They are assigned during a poll, which by
+   * default lasts until a record arrives or the next commit is due. The task of an idle partition
+   * would thus not be called for up to a minute.
+   */
+  public static final long UNASSIGNED_POLL_MILLIS = 1_000;
+
   private final Map<TopicPartition, SinkTask> tasks = new ConcurrentHashMap<>();
 
   /** Records of a failed batch that their tasks have accepted. The worker redelivers them. */
@@ -49,6 +56,13 @@ public abstract class PerPartitionSinkTask extends SinkTask {
     settings = Map.copyOf(props);
     timeout = new SharedTimeout(context);
     buffer = new PollBuffer(settings);
+    limitPollIfUnassigned();
+  }
+
+  private void limitPollIfUnassigned() {
+    if (tasks.isEmpty()) {
+      context.timeout(UNASSIGNED_POLL_MILLIS);
+    }
   }
 
   /**
@@ -103,6 +117,7 @@ public abstract class PerPartitionSinkTask extends SinkTask {
       }
     }
     timeout.apply();
+    limitPollIfUnassigned();
     if (commit.isDeferred()) {
       context.requestCommit();
     }

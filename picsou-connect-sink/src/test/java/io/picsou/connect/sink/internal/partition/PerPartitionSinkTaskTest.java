@@ -118,6 +118,17 @@ class PerPartitionSinkTaskTest {
   }
 
   @Test
+  void thePollInWhichAnIdlePartitionIsAssignedIsShort() {
+    assertThat(worker.timeout).as("the first poll").isEqualTo(1_000);
+
+    tasks.close(List.of(ZERO, ONE));
+    worker.timeout = -1;
+    tasks.put(List.of());
+
+    assertThat(worker.timeout).isEqualTo(1_000);
+  }
+
+  @Test
   void throwsTheMostSevereFailureAfterCallingAllTasks() {
     children.get(0).failure = new RetriableException("away");
     assertThatThrownBy(() -> tasks.put(List.of(from(1, 3)))).hasMessage("away");
