@@ -35,6 +35,7 @@ import java.util.Set;
  */
 public final class Reconciler {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
+  private static final Duration QUEUED_STOP_DELAY = Duration.ofSeconds(3);
 
   private final PairWorkers workers;
   private final PairLink link;
@@ -134,7 +135,9 @@ public final class Reconciler {
             });
     try {
       while (request.poll(POLL_INTERVAL).isEmpty()) {
-        if (time.now().compareTo(overdueAt) >= 0 && holds(goal, standby) && !request.isDone()) {
+        if (time.now().compareTo(overdueAt) >= 0
+            && keepsHolding(goal, standby)
+            && !request.isDone()) {
           // A request to resume would hang as well, or overtake this one.
           changes.remove(changes.size() - 1);
           out.say(
@@ -148,6 +151,15 @@ public final class Reconciler {
     } finally {
       request.cancel();
     }
+  }
+
+  /** A stop that has waited for a rebalance takes effect just after the tasks have returned. */
+  private boolean keepsHolding(Goal goal, Standby standby) throws InterruptedException {
+    if (!holds(goal, standby)) {
+      return false;
+    }
+    time.sleep(QUEUED_STOP_DELAY);
+    return holds(goal, standby);
   }
 
   /** Whether a command that began now would have nothing to do. */

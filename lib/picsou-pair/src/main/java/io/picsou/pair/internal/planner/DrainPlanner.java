@@ -162,6 +162,7 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
     boolean isBroken =
         hasFailed()
             || hasHole()
+            || (sink().isStopped() && sink().tasks().isEmpty())
             || (state.reports().isEmpty() && !sink().settings().equals(goal.sinkSettings()));
     return journal.isIdleFor(
             isBroken || mayLackTopic() ? ConnectorPlanner.PROBATION : recoveryTimeout())
