@@ -226,7 +226,7 @@ class PairSpeedIT {
   }
 
   private static void print(String what, long nanos) {
-    System.out.printf(Locale.ROOT, "result: %,d keys, %s: %.2f s%n", KEYS, what, nanos / 1e9);
+    System.out.printf(Locale.ROOT, "result: %,d keys, %s: %.3f s%n", KEYS, what, nanos / 1e9);
   }
 
   /**
