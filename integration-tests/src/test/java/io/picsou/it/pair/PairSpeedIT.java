@@ -14,6 +14,7 @@ import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.testkit.ConnectWorkers;
@@ -190,6 +191,8 @@ class PairSpeedIT {
   private void restorePrimary(Path backup, String... flags) throws IOException {
     servers.close();
     servers.register(a::close);
+    a.wipe();
+    a.close();
     long start = System.nanoTime();
     a.restore(backup, /* sameId= */ true, flags);
     print("restore from a backup", System.nanoTime() - start);
@@ -237,7 +240,9 @@ class PairSpeedIT {
     Random random = new Random(1);
     byte[] noise = new byte[bytes / 8];
     long lease = 0;
-    try (EtcdClient client = a.client(0)) {
+    // The compaction pauses after every 1,000 keys, so it can outlast the default timeout.
+    Map<String, String> settings = Map.of(EtcdConfig.REQUEST_TIMEOUT, "" + TIMEOUT.toMillis());
+    try (EtcdClient client = new EtcdClient(a.endpoint(0), settings)) {
       for (int first = 0; first < KEYS; first += KEYS_PER_REVISION) {
         List<RequestOp> puts = new ArrayList<>();
         for (int i = first; i < Math.min(KEYS, first + KEYS_PER_REVISION); i++) {
