@@ -2,6 +2,8 @@ package io.picsou.it.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.google.common.collect.Maps;
+import java.util.Map;
 import java.util.regex.Pattern;
 
 /**
@@ -49,11 +51,21 @@ final class PromotionCheck {
         .as("the leased keys that the primary had in the promoted %s", promoted)
         .contains(promoted.ttls().keySet());
     if (history.revisionAt(promoted.position()) == 0) {
-      assertThat(history.find(keys))
-          .as("the keys and TTLs as at the last promotion")
-          .contains(promoted);
+      assertThat(promoted.ttls().entrySet())
+          .as("the TTLs as at the last promotion")
+          .containsAll(exactTtls(history.find(keys).orElseThrow(), output).entrySet());
     }
     assertReadyForClients(keys, output);
+  }
+
+  /**
+   * Returns the TTLs that a promotion must restore exactly. A client of the lost primary may have
+   * revoked a lease before its TTL was read. The promotion must then report an estimate.
+   */
+  private Map<String, Long> exactTtls(State copied, String output) {
+    return output.contains("The TTL is an estimate")
+        ? Maps.difference(copied.ttls(), history.proposed().ttls()).entriesInCommon()
+        : copied.ttls();
   }
 
   private void assertReadyForClients(Keyspace keys, String output) {
