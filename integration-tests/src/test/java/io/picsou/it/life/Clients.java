@@ -101,6 +101,7 @@ final class Clients implements AutoCloseable {
     if (isFirstAttempt) {
       unanswered = workload.next(history.acknowledged(), etcd);
       history.propose(unanswered.result());
+      unanswered.revoked().forEach(history::proposeRevocation);
     }
     try {
       long revision = unanswered.request().applyAsLong(etcd);

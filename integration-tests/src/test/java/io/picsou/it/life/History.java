@@ -3,6 +3,7 @@ package io.picsou.it.life;
 import com.google.common.collect.HashMultimap;
 import com.google.common.collect.SetMultimap;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -13,6 +14,7 @@ final class History {
   private final SetMultimap<Long, State> statesByPosition = HashMultimap.create();
   private final NavigableMap<Instant, Long> positionsByTime = new TreeMap<>();
   private final NavigableMap<Long, Long> revisionsByPosition = new TreeMap<>();
+  private final SetMultimap<String, Long> revokedTtlsByKey = HashMultimap.create();
   private State acknowledged = State.EMPTY;
   private State proposed = State.EMPTY;
 
@@ -20,6 +22,7 @@ final class History {
   synchronized void continueFrom(State state) {
     positionsByTime.clear();
     revisionsByPosition.clear();
+    revokedTtlsByKey.clear();
     propose(state);
     acknowledged = state;
   }
@@ -28,6 +31,18 @@ final class History {
   synchronized void propose(State state) {
     statesByPosition.put(state.position(), state);
     proposed = state;
+  }
+
+  /** Records that the lease of a key is about to be revoked. The TTL identifies the lease. */
+  synchronized void proposeRevocation(String key, long ttl) {
+    revokedTtlsByKey.put(key, ttl);
+  }
+
+  /** Returns the TTLs of a state, except for leases that the current primary may have revoked. */
+  synchronized Map<String, Long> unrevokedTtls(State state) {
+    Map<String, Long> ttls = new HashMap<>(state.ttls());
+    revokedTtlsByKey.forEach(ttls::remove);
+    return ttls;
   }
 
   synchronized void acknowledge(long revision) {

@@ -2,7 +2,6 @@ package io.picsou.it.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.common.collect.Maps;
 import java.util.Map;
 import java.util.regex.Pattern;
 
@@ -64,7 +63,7 @@ final class PromotionCheck {
    */
   private Map<String, Long> exactTtls(State copied, String output) {
     return output.contains("The TTL is an estimate")
-        ? Maps.difference(copied.ttls(), history.proposed().ttls()).entriesInCommon()
+        ? history.unrevokedTtls(copied)
         : copied.ttls();
   }
 

@@ -30,8 +30,13 @@ final class Workload {
    * A write that has no further effect if it is repeated, or arrives after later ones.
    *
    * @param request returns the cluster's revision
+   * @param revoked the key and the TTL of the lease that the write revokes, if any
    */
-  record Write(State result, ToLongFunction<EtcdClient> request) {}
+  record Write(State result, ToLongFunction<EtcdClient> request, Map<String, Long> revoked) {
+    Write(State result, ToLongFunction<EtcdClient> request) {
+      this(result, request, Map.of());
+    }
+  }
 
   private final SplittableRandom random;
   private long position;
@@ -97,7 +102,10 @@ final class Workload {
   }
 
   private static Write revoke(State state, String key, long lease) {
-    return new Write(without(state, key), unlessLeaseHasEnded(etcd -> etcd.revoke(lease)));
+    return new Write(
+        without(state, key),
+        unlessLeaseHasEnded(etcd -> etcd.revoke(lease)),
+        Map.of(key, state.ttls().get(key)));
   }
 
   private Write session(State state, long lease) {
