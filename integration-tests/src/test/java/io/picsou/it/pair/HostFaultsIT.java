@@ -37,6 +37,8 @@ import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Kills, freezes and restarts the servers of {@link ThreeHosts} while a client writes, and fails
@@ -104,6 +106,31 @@ class HostFaultsIT {
         () -> {
           injectRandomFaults();
           failOver(random.nextBoolean() ? Fault.KILL : Fault.FREEZE);
+        });
+  }
+
+  /** The longer session keeps the frozen worker the leader until the command sends a change. */
+  @ParameterizedTest
+  @ValueSource(strings = {"oldest", "newest"})
+  void aLeaderThatWakesUpDoesNotStopTheLink(String kafka) throws Exception {
+    run(
+        "frozen-leader-" + kafka,
+        kafka.equals("oldest")
+            ? KafkaJvm.USUAL
+            : new KafkaJvm(TestFiles.newestKafkaLibs(), List.of()),
+        Map.of("session.timeout.ms", "30000"),
+        () -> {
+          int leader = site.leader();
+          fail(leader, WORKER, Fault.FREEZE);
+          restartTasks();
+          site.recover(leader, WORKER, Fault.FREEZE);
+          await("no connector is stopped")
+              .during(Duration.ofSeconds(10))
+              .atMost(OPERATOR_DELAY)
+              .until(
+                  () -> site.connectors(healthy),
+                  found -> found.stream().noneMatch(RegisteredConnector::isStopped));
+          client.awaitReplicationTo(standby());
         });
   }
 

@@ -2,6 +2,7 @@ package io.picsou.it.pair;
 
 import static org.awaitility.Awaitility.await;
 
+import com.google.common.collect.Iterables;
 import com.google.common.io.Closer;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.KafkaProcess;
@@ -21,6 +22,7 @@ import java.io.IOException;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -204,6 +206,18 @@ final class ThreeHosts implements AutoCloseable {
               () ->
                   client.send(Request.get("/connectors/none")).status() == RestResponse.NOT_FOUND);
     }
+  }
+
+  /** Returns the host of the workers' leader, which alone need not forward a deletion. */
+  int leader() throws UnreachableException, InterruptedException {
+    Request request = new Request("DELETE", "/connectors/none?forward=false", null);
+    List<Integer> leaders = new ArrayList<>();
+    for (int host = 0; host < HOSTS; host++) {
+      if (clients.get(host).send(request).status() == RestResponse.NOT_FOUND) {
+        leaders.add(host);
+      }
+    }
+    return Iterables.getOnlyElement(leaders);
   }
 
   /** Returns the name of a host's worker in the status of a task. */

@@ -28,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
@@ -56,6 +57,7 @@ public final class ConnectCluster {
   /** Covers one request that is forwarded to a silent worker, and its repetition. */
   private static final Duration OWNER_TIMEOUT = REQUEST_TIMEOUT.plusSeconds(10);
 
+  private static final String LEADER_CHECK = "-leader-check-";
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Side side;
@@ -159,14 +161,7 @@ public final class ConnectCluster {
    */
   private void awaitStartup() throws InterruptedException {
     if (!started) {
-      Request request = Request.get(connectorPath("picsou-startup-check"));
-      RestResponse response = send(request, retryTimeout());
-      if (isTemporary(response)) {
-        throw new RsmException(
-            "the workers of %s are not ready: %s".formatted(side.name(), response.error()),
-            true,
-            null);
-      }
+      awaitReadiness(Request.get(connectorPath("picsou-startup-check")));
       started = true;
     }
   }
@@ -363,6 +358,7 @@ public final class ConnectCluster {
 
   /** Creates a connector in the state STOPPED. */
   public void create(String name, Map<String, String> settings) throws InterruptedException {
+    awaitLeader(name);
     Object body = Map.of("name", name, "config", settings, "initial_state", "STOPPED");
     Request request = new Request("POST", "/connectors", JSON.valueToTree(body));
     RestResponse response = send(request, retryTimeout());
@@ -380,11 +376,13 @@ public final class ConnectCluster {
   }
 
   public void change(String name, Map<String, String> settings) throws InterruptedException {
+    awaitLeader(name);
     apply(new Request("PUT", connectorPath(name) + "/config", JSON.valueToTree(settings)));
   }
 
   /** Stops the connector's tasks. It keeps its offsets. */
   public void stop(String name) throws InterruptedException {
+    awaitLeader(name);
     apply("PUT", name, "/stop");
   }
 
@@ -413,22 +411,50 @@ public final class ConnectCluster {
 
   /** Resets the offsets of a stopped connector. */
   public void resetOffsets(String name) throws InterruptedException {
+    awaitLeader(name);
     apply("DELETE", name, "/offsets");
   }
 
   /** Changes offsets of a stopped source connector. A null offset deletes that of its partition. */
   public void alterOffsets(String name, List<Offset> offsets) throws InterruptedException {
+    awaitLeader(name);
     JsonNode body = JSON.valueToTree(Map.of("offsets", offsets));
     apply(new Request("PATCH", connectorPath(name) + "/offsets", body));
   }
 
   public void remove(String name) throws InterruptedException {
+    awaitLeader(name);
     apply("DELETE", name, "");
   }
 
   /** A client for some of the side's workers. */
   public ConnectClient clientOf(List<WorkerAddress> addresses) {
     return new ConnectClient(addresses, side.restSecurity().orElse(defaults), REQUEST_TIMEOUT);
+  }
+
+  /**
+   * Precedes a change that workers forward to their leader, and that would do harm if it came late.
+   * A frozen worker remains the leader until its session expires, and carries out the requests of
+   * that time when it wakes up. So if a worker is unreachable, this waits until a leader answers a
+   * request without effect: the deletion of a random name. Workers do not forward reads. A gateway
+   * may refuse the deletion, which is no error.
+   */
+  private void awaitLeader(String name) throws InterruptedException {
+    if (unreachable().isEmpty()) {
+      return;
+    }
+    String absent = name + LEADER_CHECK + UUID.randomUUID();
+    awaitReadiness(new Request("DELETE", connectorPath(absent), null));
+  }
+
+  private void awaitReadiness(Request probe) throws InterruptedException {
+    RestResponse response = send(probe, retryTimeout());
+    if (isTemporary(response)) {
+      throw new RsmException(
+          "the workers of %s are not ready: %s".formatted(side.name(), response.error()),
+          true,
+          null);
+    }
   }
 
   private void apply(String method, String name, String action) throws InterruptedException {
@@ -550,7 +576,10 @@ public final class ConnectCluster {
 
   private Transport overHttp(ConnectClient client) {
     return (request, limit) -> {
-      String subject = "the workers of %s: %s".formatted(side.name(), request);
+      String subject =
+          request.path().contains(LEADER_CHECK)
+              ? "the leader of the workers of " + side.name()
+              : "the workers of %s: %s".formatted(side.name(), request);
       try (ProgressOutput.Waiting wait = out.beginWait()) {
         // The list is polled during longer waits, whose own subject says more.
         if (!request.path().startsWith("/connectors?")) {
