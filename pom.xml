@@ -88,6 +88,7 @@
     <junit.version>5.13.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <jna.version>5.18.1</jna.version>
     <!-- From 1.10 on, its terms discourage use by AI agents. Releases after 1.10 need JDK 21. -->
     <jqwik.version>1.9.3</jqwik.version>
     <debezium.version>3.4.3.Final</debezium.version>
@@ -436,6 +437,11 @@
         <groupId>org.awaitility</groupId>
         <artifactId>awaitility</artifactId>
         <version>${awaitility.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>net.java.dev.jna</groupId>
+        <artifactId>jna</artifactId>
+        <version>${jna.version}</version>
       </dependency>
       <dependency>
         <groupId>net.jqwik</groupId>

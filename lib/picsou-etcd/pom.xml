@@ -78,6 +78,12 @@
       <artifactId>picsou-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <!-- For the fixture SlowDisk. -->
+    <dependency>
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>

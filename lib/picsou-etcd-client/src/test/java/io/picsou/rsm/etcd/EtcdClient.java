@@ -1,6 +1,8 @@
 package io.picsou.rsm.etcd;
 
 import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.MoreExecutors;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.CompactionRequest;
 import io.etcd.jetcd.api.DeleteRangeRequest;
@@ -10,6 +12,7 @@ import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
 import io.etcd.jetcd.api.PutRequest;
+import io.etcd.jetcd.api.PutResponse;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
@@ -112,6 +115,26 @@ public final class EtcdClient implements AutoCloseable {
   public long grant(long seconds) {
     LeaseGrantRequest request = LeaseGrantRequest.newBuilder().setTTL(seconds).build();
     return Futures.getUnchecked(member.leaseAsync().leaseGrant(request)).getID();
+  }
+
+  /**
+   * Writes keys concurrently, each with a new lease, as locks and sessions do. Returns the highest
+   * revision.
+   */
+  public long putWithNewLeases(List<String> keys, long seconds) {
+    List<ListenableFuture<PutResponse>> puts =
+        keys.stream().map(key -> putWithNewLease(key, seconds)).toList();
+    return Futures.getUnchecked(Futures.allAsList(puts)).stream()
+        .mapToLong(each -> each.getHeader().getRevision())
+        .max()
+        .orElseThrow();
+  }
+
+  private ListenableFuture<PutResponse> putWithNewLease(String key, long seconds) {
+    return Futures.transformAsync(
+        member.leaseAsync().leaseGrant(LeaseGrantRequest.newBuilder().setTTL(seconds).build()),
+        lease -> member.kvAsync().put(putOp(key, "held", lease.getID()).getRequestPut()),
+        MoreExecutors.directExecutor());
   }
 
   /** Renews a lease. Returns false if it has expired. */

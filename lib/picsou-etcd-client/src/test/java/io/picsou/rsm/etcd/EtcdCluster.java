@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.UUID;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -48,8 +49,18 @@ public final class EtcdCluster implements AutoCloseable {
   private final EtcdMembers servers;
   private final List<ServerProcess> proxies = new ArrayList<>();
 
+  /** The duration of an fsync, or null if the members use the machine's own disk. */
+  private final Duration fsync;
+
+  private final Map<Integer, SlowDisk> disks = new HashMap<>();
+
   private EtcdCluster(
-      Path directory, int members, Map<String, String> clientSettings, List<String> flags) {
+      Path directory,
+      int members,
+      Duration fsync,
+      Map<String, String> clientSettings,
+      List<String> flags) {
+    this.fsync = fsync;
     this.directory = directory;
     this.clientSettings = clientSettings;
     List<Host> hosts = IntStream.range(0, members).mapToObj(EtcdCluster::host).toList();
@@ -78,10 +89,31 @@ public final class EtcdCluster implements AutoCloseable {
    */
   public static EtcdCluster start(
       Path directory, int members, Map<String, String> clientSettings, String... flags) {
+    return create(directory, members, null, clientSettings, flags);
+  }
+
+  /**
+   * Starts a cluster in which each member has a {@link SlowDisk} with this duration of an fsync.
+   */
+  public static EtcdCluster startOnSlowDisks(
+      Path directory,
+      int members,
+      Duration fsync,
+      Map<String, String> clientSettings,
+      String... flags) {
+    return create(directory, members, fsync, clientSettings, flags);
+  }
+
+  private static EtcdCluster create(
+      Path directory,
+      int members,
+      Duration fsync,
+      Map<String, String> clientSettings,
+      String... flags) {
     // etcd takes the last value of a repeated flag.
     List<String> all = new ArrayList<>(members == 1 ? QUICK_ELECTION : List.of());
     all.addAll(List.of(flags));
-    EtcdCluster cluster = new EtcdCluster(directory, members, clientSettings, all);
+    EtcdCluster cluster = new EtcdCluster(directory, members, fsync, clientSettings, all);
     try {
       cluster.restartAll(cluster.all());
       return cluster;
@@ -210,9 +242,32 @@ public final class EtcdCluster implements AutoCloseable {
         .orElse("");
   }
 
+  /** Makes a member the leader. */
+  public void moveLeaderTo(int member) {
+    String line = memberLine(member);
+    String id = line.substring(0, line.indexOf(','));
+    Awaitility.await("the leader moves")
+        .ignoreExceptions()
+        .untilAsserted(() -> Etcdctl.ctl(this, "--endpoints=" + endpoints(), "move-leader", id));
+  }
+
   /** Returns the client port of a member. */
   public int port(int member) {
     return URI.create(endpoint(member)).getPort();
+  }
+
+  /** Returns the disk of a member, in a cluster that was started on slow disks. */
+  public SlowDisk disk(int member) {
+    Objects.requireNonNull(fsync, "the cluster has no slow disks");
+    return disks.computeIfAbsent(member, each -> new SlowDisk(fsync));
+  }
+
+  private void runOnDisk(int member, Unchecked.Action action) {
+    if (fsync == null) {
+      Unchecked.run(action);
+    } else {
+      disk(member).run(action);
+    }
   }
 
   /** Suspends a member's process. Its connections stay open. */
@@ -242,7 +297,7 @@ public final class EtcdCluster implements AutoCloseable {
     for (int member : all()) {
       List<String> options = new ArrayList<>(List.of(more));
       options.addAll(servers.identity(member, token));
-      Etcdctl.restore(backup, data(member), options);
+      runOnDisk(member, () -> Etcdctl.restore(backup, data(member), options));
     }
     restartAll(all());
   }
@@ -294,7 +349,7 @@ public final class EtcdCluster implements AutoCloseable {
 
   /** Starts a member's process, with flags that go before the cluster's own. */
   void launch(int member, String... more) {
-    Unchecked.run(() -> servers.start(member, List.of(more)));
+    runOnDisk(member, () -> servers.start(member, List.of(more)));
   }
 
   private Path data(int member) {
@@ -339,5 +394,7 @@ public final class EtcdCluster implements AutoCloseable {
   public void close() {
     proxies.forEach(ServerProcess::close);
     servers.close();
+    disks.values().forEach(SlowDisk::close);
+    disks.clear();
   }
 }
