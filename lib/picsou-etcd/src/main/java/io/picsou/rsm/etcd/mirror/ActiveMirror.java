@@ -397,6 +397,7 @@ final class ActiveMirror implements AutoCloseable {
     while (prefetcher.await(Duration.ZERO) && System.nanoTime() - deadline < 0) {
       ChangeSet changes = new ChangeSet();
       RevisionEvents last = null;
+      long batchDeadline = System.nanoTime() + SLICE_NANOS;
       for (RevisionEvents next = prefetcher.peek(); next != null; next = prefetcher.peek()) {
         ChangeSet more = changesOf(next, prefetcher);
         // A large revision starts its own transaction, so that it is applied atomically if
@@ -408,6 +409,10 @@ final class ActiveMirror implements AutoCloseable {
         recordEvidence(next);
         last = next;
         prefetcher.take();
+        // Revisions of other keys, or of one key that keeps changing, never fill a batch.
+        if (System.nanoTime() - batchDeadline >= 0) {
+          break;
+        }
       }
       markSourceVerified();
       checkpoint = checkpoint.at(LastRevision.of(last));

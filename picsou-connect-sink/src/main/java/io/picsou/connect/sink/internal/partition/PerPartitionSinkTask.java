@@ -46,6 +46,11 @@ public abstract class PerPartitionSinkTask extends SinkTask {
     return shared;
   }
 
+  /** The clock that limits how long polls are held. Tests override it. */
+  long nanoTime() {
+    return System.nanoTime();
+  }
+
   @Override
   public final String version() {
     return PluginVersion.current();
@@ -91,7 +96,7 @@ public abstract class PerPartitionSinkTask extends SinkTask {
    */
   @Override
   public final void put(Collection<SinkRecord> records) {
-    if (buffer.hold(records)) {
+    if (buffer.hold(records, nanoTime())) {
       context.timeout(1);
       return;
     }

@@ -1,5 +1,6 @@
 package io.picsou.connect.sink.internal.partition;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -19,18 +20,30 @@ final class PollBuffer {
   private static final int MAX_RECORDS = 5_000;
   private static final long MAX_BYTES = 4 << 20;
 
+  /** Small polls can all be full at a rate that would take seconds to fill a batch. */
+  static final Duration MAX_AGE = Duration.ofMillis(100);
+
   private final int pollRecords;
   private final List<SinkRecord> held = new ArrayList<>();
   private long heldBytes;
+  private long heldSinceNanos;
 
   PollBuffer(Map<String, String> settings) {
     String limit = settings.getOrDefault(POLL_RECORDS, "").strip();
     pollRecords = limit.matches("[1-9]\\d{0,8}") ? Integer.parseInt(limit) : MAX_RECORDS;
   }
 
-  /** Keeps a poll and returns true if more records are likely to wait, and the batch has room. */
-  boolean hold(Collection<SinkRecord> poll) {
-    if (poll.size() < pollRecords || held.size() + poll.size() >= MAX_RECORDS) {
+  /**
+   * Keeps a poll and returns true if more records are likely to wait, and the batch is neither full
+   * nor due.
+   */
+  boolean hold(Collection<SinkRecord> poll, long nowNanos) {
+    if (held.isEmpty()) {
+      heldSinceNanos = nowNanos;
+    }
+    if (nowNanos - heldSinceNanos >= MAX_AGE.toNanos()
+        || poll.size() < pollRecords
+        || held.size() + poll.size() >= MAX_RECORDS) {
       return false;
     }
     long bytes = heldBytes + bytes(poll);

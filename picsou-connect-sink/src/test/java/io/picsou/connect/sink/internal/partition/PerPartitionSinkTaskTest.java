@@ -26,8 +26,14 @@ class PerPartitionSinkTaskTest {
 
   private final FakeWorker worker = new FakeWorker();
   private final Map<Integer, RecordingTask> children = new LinkedHashMap<>();
+  private long nowNanos;
   private final PerPartitionSinkTask tasks =
       new PerPartitionSinkTask() {
+        @Override
+        long nanoTime() {
+          return nowNanos;
+        }
+
         @Override
         protected SinkTask newTask(int partition) {
           return new RecordingTask();
@@ -230,6 +236,16 @@ class PerPartitionSinkTaskTest {
     tasks.put(List.of());
     assertThat(children.get(0).offsets).containsExactly(7L, 8L, 9L);
     assertThat(children.get(1).offsets).as("revoked").isEmpty();
+  }
+
+  @Test
+  void fullPollsAreHeldOnlyForALimitedTime() {
+    restartWithPollsOfTwo();
+    tasks.put(List.of(from(0, 7), from(0, 8)));
+    nowNanos += PollBuffer.MAX_AGE.toNanos();
+    tasks.put(List.of(from(0, 9), from(0, 10)));
+    tasks.put(List.of(from(0, 11), from(0, 12)));
+    assertThat(children.get(0).offsets).containsExactly(7L, 8L, 9L, 10L);
   }
 
   @Test
