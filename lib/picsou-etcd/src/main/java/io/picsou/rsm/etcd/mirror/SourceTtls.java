@@ -18,9 +18,13 @@ import java.util.concurrent.CancellationException;
 final class SourceTtls implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(500);
 
+  /** The pause after a refusal. A refused login costs etcd a password hash. */
+  private static final long REFUSED_NANOS = Duration.ofSeconds(10).toNanos();
+
   private final LeaseClient leases;
   private final MirrorContext context;
   private boolean refused;
+  private long retryAtNanos = System.nanoTime();
   private volatile boolean closed;
 
   SourceTtls(MirrorEnd source, MirrorContext context) {
@@ -41,6 +45,9 @@ final class SourceTtls implements AutoCloseable {
   }
 
   private Map<Long, Long> await(List<Long> ids) throws InterruptedException {
+    if (System.nanoTime() - retryAtNanos < 0) {
+      return Map.of();
+    }
     while (!closed && !context.stopped()) {
       try {
         return leases.grantedTtls(ids);
@@ -50,6 +57,7 @@ final class SourceTtls implements AutoCloseable {
             context.log("source: " + e.getMessage() + ". Promotion will have to estimate TTLs");
           }
           refused = true;
+          retryAtNanos = System.nanoTime() + REFUSED_NANOS;
           return Map.of();
         }
       }
