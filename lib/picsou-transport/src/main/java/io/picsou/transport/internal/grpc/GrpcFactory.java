@@ -14,7 +14,6 @@ import io.grpc.ServerInterceptors;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.netty.buffer.ByteBufAllocator;
-import io.netty.buffer.PooledByteBufAllocator;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelHandlerContext;
@@ -35,6 +34,7 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 import io.picsou.transport.ConnectionOptions;
 import io.picsou.transport.DirectChannel;
 import io.picsou.transport.internal.address.Destination;
+import io.picsou.transport.internal.netty.BufferPools;
 import io.picsou.transport.settings.HostPort;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -82,36 +82,25 @@ public final class GrpcFactory {
   /** The TLS session of the current call, or null for plaintext. */
   public static final Context.Key<SSLSession> TLS_SESSION = Context.key("tls-session");
 
-  /** The size of a pool chunk as a power of two of the page size. It gives chunks of 16 MB. */
-  private static final int CHUNK_ORDER = 11;
-
   /**
    * The allocator of network buffers. gRPC's own pool has chunks of 2 MB. A batch above 1 MB fills
    * such a chunk, so chunks would be allocated and freed with every batch.
    */
-  // The longer constructors would replace Netty's defaults for the caches.
-  @SuppressWarnings("deprecation")
-  private static final ByteBufAllocator POOL =
-      new PooledByteBufAllocator(
-          true,
-          PooledByteBufAllocator.defaultNumHeapArena(),
-          PooledByteBufAllocator.defaultNumDirectArena(),
-          PooledByteBufAllocator.defaultPageSize(),
-          CHUNK_ORDER);
+  private static final ByteBufAllocator POOL = BufferPools.withChunksOf(16 << 20);
 
   private static final boolean EPOLL = Epoll.isAvailable();
 
   /**
-   * A connection stays on the event loop to which it was assigned. With gRPC's default of one loop
-   * per CPU, some loops get more of the busy connections than others, and CPUs sit idle. With more
-   * loops, the operating system balances the load.
+   * A connection stays on the event loop to which it was assigned. With fewer loops, some get more
+   * of the busy connections than others, and CPUs sit idle. A large host needs no more of them,
+   * because each endpoint has only one driver thread to feed its connections.
    */
-  private static final int LOOPS_PER_CPU = 4;
+  private static final int LOOP_COUNT = 8;
 
   /** The shared event loops. Their daemon threads start on first use. */
   private static final EventLoopGroup LOOPS =
       new MultiThreadIoEventLoopGroup(
-          LOOPS_PER_CPU * Runtime.getRuntime().availableProcessors(),
+          LOOP_COUNT,
           new DefaultThreadFactory("picsou-network", true),
           EPOLL ? EpollIoHandler.newFactory() : NioIoHandler.newFactory());
 
