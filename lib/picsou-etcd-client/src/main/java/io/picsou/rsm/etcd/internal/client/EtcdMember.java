@@ -24,10 +24,18 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.AbstractStub;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import io.netty.buffer.ByteBufAllocator;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.nio.NioIoHandler;
+import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.config.EtcdEndpoint;
 import io.picsou.rsm.internal.Backoff;
 import io.picsou.transport.DirectChannel;
+import io.picsou.transport.internal.netty.BufferPools;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
@@ -49,13 +57,29 @@ public final class EtcdMember implements AutoCloseable {
   private static final Metadata.Key<String> HAS_LEADER =
       Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
+  private static final ByteString FIRST_KEY = ByteString.copyFrom(new byte[1]);
+
   /** etcd rejects this read for any user, and the form of the error reveals a proxy. */
   private static final RangeRequest PROXY_PROBE =
       RangeRequest.newBuilder()
-          .setKey(ByteString.copyFrom(new byte[1]))
+          .setKey(FIRST_KEY)
           .setRevision(Long.MAX_VALUE)
           .setSerializable(true)
           .build();
+
+  private static final int LOOP_COUNT = 4;
+
+  /**
+   * All etcd connections share these daemon threads. gRPC's own loops and buffers would grow with
+   * the number of CPUs.
+   */
+  private static final EventLoopGroup LOOPS =
+      new MultiThreadIoEventLoopGroup(
+          LOOP_COUNT,
+          new DefaultThreadFactory("picsou-etcd-network", true),
+          NioIoHandler.newFactory());
+
+  private static final ByteBufAllocator POOL = BufferPools.withChunksOf(2 << 20);
 
   /** What answers at an endpoint. */
   public enum Kind {
@@ -113,6 +137,9 @@ public final class EtcdMember implements AutoCloseable {
         (endpoint.tls()
                 ? builder.sslContext(config.sslContext(endpoint.address().host()))
                 : builder.usePlaintext())
+            .eventLoopGroup(LOOPS)
+            .channelType(NioSocketChannel.class)
+            .withOption(ChannelOption.ALLOCATOR, POOL)
             .intercept(proxy)
             .maxInboundMessageSize(config.getInt(EtcdConfig.MAX_MESSAGE))
             .keepAliveTime(KEEP_ALIVE.toMillis(), TimeUnit.MILLISECONDS)
@@ -180,7 +207,9 @@ public final class EtcdMember implements AutoCloseable {
 
   /** Returns an asynchronous lease stub with the request timeout. */
   public LeaseGrpc.LeaseFutureStub leaseAsync() {
-    return withDeadline(requestTimeout, LeaseGrpc.newFutureStub(channel));
+    // gRPC's own executor would start a thread for each of many concurrent responses.
+    return withDeadline(requestTimeout, LeaseGrpc.newFutureStub(channel))
+        .withExecutor(MoreExecutors.directExecutor());
   }
 
   /** Returns an asynchronous maintenance stub with the request timeout. */
@@ -215,6 +244,34 @@ public final class EtcdMember implements AutoCloseable {
     Metadata headers = new Metadata();
     headers.put(HAS_LEADER, "true");
     return stub.withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers));
+  }
+
+  /**
+   * Sends a linearizable read of a key, and returns whether the member serves it, which only a
+   * member that keeps up with a quorum can do. A refusal counts too, because etcd checks the user
+   * only after it has waited for the quorum.
+   */
+  public ListenableFuture<Boolean> probeQuorum(ByteString key) {
+    return isServed(kvAsync(), key);
+  }
+
+  /**
+   * Like {@link #probeQuorum}, without the password hash and the commit that a login costs etcd.
+   */
+  ListenableFuture<Boolean> probeQuorumAnonymously(Duration timeout) {
+    return isServed(
+        KVGrpc.newFutureStub(channel).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS),
+        FIRST_KEY);
+  }
+
+  private static ListenableFuture<Boolean> isServed(KVGrpc.KVFutureStub stub, ByteString key) {
+    return FluentFuture.from(
+            stub.range(RangeRequest.newBuilder().setKey(key).setCountOnly(true).build()))
+        .transform(response -> true, MoreExecutors.directExecutor())
+        .catching(
+            RuntimeException.class,
+            failure -> EtcdErrors.mayNeedLogin(Status.fromThrowable(failure)),
+            MoreExecutors.directExecutor());
   }
 
   /** Returns what answers at the endpoint. If that is unknown, it asks without waiting. */

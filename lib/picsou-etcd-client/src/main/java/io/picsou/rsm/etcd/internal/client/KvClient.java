@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd.internal.client;
 
+import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
@@ -33,9 +34,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Sends requests to an etcd cluster, with retries and failover. It uses one member for as long as
- * that member responds, and switches to the next after a failure. A request may reach etcd more
- * than once, so it must be safe to repeat. Not thread-safe, except for {@link #close}.
+ * Sends requests to an etcd cluster, with retries and failover. It uses one member until that
+ * member fails or hangs. A request may reach etcd more than once, so it must be safe to repeat. Not
+ * thread-safe, except for {@link #close}.
  */
 public final class KvClient implements EtcdCaller, AutoCloseable {
   /** How many requests callers should pass at once to the methods that take several. */
@@ -46,13 +47,16 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   private static final long MIN_RESPONSE_ALLOWANCE = 100_000;
   private static final long MAX_RESPONSE_ALLOWANCE = 1_600_000;
 
+  /** After this time without a response, the client checks whether its member hangs. */
+  private static final long OVERDUE_NANOS = Duration.ofSeconds(1).toNanos();
+
   private final EtcdConfig config;
   private final List<EtcdMember> members;
   private final boolean authenticates;
   private final Duration timeout;
   private final Backoff backoff;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private int currentMember;
+  private final MemberSelector selector;
 
   /**
    * The response size that the deadline of a read allows for. It doubles after each timeout, so
@@ -73,6 +77,12 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   private long firstAttemptNanos;
 
   /**
+   * Since when the member has owed a response. A request that replaces an unanswered one keeps this
+   * time.
+   */
+  private long waitingSinceNanos;
+
+  /**
    * Creates lazy connections to all members in the settings.
    *
    * @param timeout how long one {@link #call} waits for a response
@@ -83,6 +93,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
     this.authenticates = !config.user().isEmpty();
     this.timeout = timeout;
     this.backoff = EtcdMember.backoff(config);
+    this.selector = new MemberSelector(config);
   }
 
   /**
@@ -160,7 +171,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
 
   /** Reads the metrics of the current member on another thread, without retries. */
   public CompletableFuture<MemberMetrics> metrics() {
-    String url = config.endpoints().get(currentMember);
+    String url = config.endpoints().get(selector.current());
     return CompletableFuture.supplyAsync(
         () -> MemberMetrics.read(config, url),
         task -> {
@@ -247,19 +258,29 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
     while (true) {
       awaitBackoff(what, deadline);
       if (pendingResponse == null || !request.equals(pendingRequest)) {
+        if (pendingResponse == null || pendingResponse.isDone()) {
+          waitingSinceNanos = System.nanoTime();
+        }
         cancelPending();
         repeated = request.equals(pendingRequest);
         pendingRequest = request;
-        pendingResponse = send.apply(members.get(currentMember));
+        pendingResponse = send.apply(members.get(selector.current()));
       }
       try {
-        long remainingNanos = Math.max(0, deadline - System.nanoTime());
+        long waitNanos =
+            Longs.constrainToRange(deadline - System.nanoTime(), 0, MemberSelector.POLL.toNanos());
         @SuppressWarnings("unchecked") // Equal requests are sent by the same function.
-        T response = (T) pendingResponse.get(remainingNanos, TimeUnit.NANOSECONDS);
+        T response = (T) pendingResponse.get(waitNanos, TimeUnit.NANOSECONDS);
         onCompleted();
         return response;
       } catch (TimeoutException e) {
-        throw unanswered(what);
+        if (System.nanoTime() - waitingSinceNanos >= OVERDUE_NANOS && selector.checkForHang()) {
+          cancelPending();
+          pendingResponse = null;
+          onFailure(what, MemberSelector.HANGS);
+        } else if (System.nanoTime() - deadline >= 0) {
+          throw unanswered(what);
+        }
       } catch (ExecutionException e) {
         pendingResponse = null;
         onFailure(what, Status.fromThrowable(e.getCause()));
@@ -300,7 +321,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   }
 
   private void onFailure(String what, Status status) {
-    EtcdMember member = members.get(currentMember);
+    EtcdMember member = members.get(selector.current());
     boolean loginHelps = authenticates && EtcdErrors.needsLogin(status);
     if (EtcdErrors.isPermanent(status) && !loginHelps) {
       onCompleted();
@@ -319,7 +340,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
     retryAtNanos = now + backoff.failed(now);
     member.reconnect(status);
     if (!loginHelps) {
-      currentMember = (currentMember + 1) % members.size();
+      selector.advance();
     }
   }
 

@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd.internal.watch;
 
+import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.rsm.RsmException;
@@ -10,6 +11,7 @@ import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.RevisionWatch;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
+import io.picsou.rsm.etcd.internal.client.MemberSelector;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.internal.Backoff;
@@ -21,9 +23,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches all keys of a cluster, with failover. It uses one member for as long as that member
- * responds, and switches to the next after a failure. One thread uses it, but any thread may call
- * {@link #close}.
+ * Watches all keys of a cluster, with failover. It uses one member until that member fails or
+ * hangs. One thread uses it, but any thread may call {@link #close}.
  */
 public final class ClusterWatch implements RevisionWatch {
   private static final Logger LOG = LoggerFactory.getLogger(ClusterWatch.class);
@@ -34,10 +35,13 @@ public final class ClusterWatch implements RevisionWatch {
    */
   public static final long MAX_LAG_REVISIONS = 50_000;
 
+  private static final KeyInterval ALL_KEYS = KeyInterval.ofPrefix(ByteString.EMPTY);
+
   private final List<MemberWatch> members;
+  private final List<QuorumProbe> probes;
   private final Backoff backoff;
   private final CountDownLatch closed = new CountDownLatch(1);
-  private int currentMember;
+  private final MemberSelector selector;
   private volatile String outage;
 
   /**
@@ -47,18 +51,19 @@ public final class ClusterWatch implements RevisionWatch {
    * @param clusterId the expected cluster ID in hexadecimal, or null to accept any
    */
   public ClusterWatch(EtcdConfig config, String clusterId) {
+    List<EtcdMember> connections =
+        config.endpoints().stream().map(each -> new EtcdMember(config, each, true)).toList();
     this.members =
-        config.endpoints().stream()
-            .map(each -> new MemberWatch(config, new EtcdMember(config, each, true), clusterId))
-            .toList();
+        connections.stream().map(each -> new MemberWatch(config, each, clusterId)).toList();
+    this.probes = connections.stream().map(QuorumProbe::new).toList();
     this.backoff = EtcdMember.backoff(config);
+    this.selector = new MemberSelector(config);
   }
 
   /** Returns whether the user of a client may watch all keys. */
   public static boolean isAllowed(EtcdCaller etcd) throws InterruptedException {
     // etcd checks the permission first, and then rejects the future revision.
-    RangeRequest probe =
-        KeyInterval.ofPrefix(ByteString.EMPTY).request().setRevision(Long.MAX_VALUE).build();
+    RangeRequest probe = ALL_KEYS.request().setRevision(Long.MAX_VALUE).build();
     try {
       return Requests.ifAllowed(() -> etcd.range("checking the permissions", probe)) != null;
     } catch (HistoryUnavailableException e) {
@@ -70,8 +75,8 @@ public final class ClusterWatch implements RevisionWatch {
   public List<RevisionEvents> next(LastRevision last, Duration timeout)
       throws InterruptedException {
     try {
-      List<RevisionEvents> revisions = members.get(currentMember).next(last, timeout);
-      if (revisions != null || members.get(currentMember).outage() == null) {
+      List<RevisionEvents> revisions = nextUnlessHung(last, timeout);
+      if (revisions != null || members.get(selector.current()).outage() == null) {
         outage = null;
         backoff.succeeded();
       }
@@ -82,10 +87,27 @@ public final class ClusterWatch implements RevisionWatch {
       }
       LOG.info("{}; trying the next member", e.getMessage());
       outage = e.getMessage();
-      currentMember = (currentMember + 1) % members.size();
+      selector.advance();
       closed.await(backoff.failed(System.nanoTime()), TimeUnit.NANOSECONDS);
       return null;
     }
+  }
+
+  /** Waits for revisions, and switches to another member if the current one hangs meanwhile. */
+  private List<RevisionEvents> nextUnlessHung(LastRevision last, Duration timeout)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    List<RevisionEvents> revisions;
+    do {
+      if (probes.get(selector.current()).findsHang(selector, ALL_KEYS)) {
+        members.get(selector.current()).reset();
+        selector.advance();
+      }
+      long waitNanos =
+          Longs.constrainToRange(deadline - System.nanoTime(), 0, MemberSelector.POLL.toNanos());
+      revisions = members.get(selector.current()).next(last, Duration.ofNanos(waitNanos));
+    } while (revisions == null && closed.getCount() > 0 && System.nanoTime() - deadline < 0);
+    return revisions;
   }
 
   /** Returns why no member responds at present, or null if one does. */
@@ -95,7 +117,7 @@ public final class ClusterWatch implements RevisionWatch {
 
   @Override
   public LastRevision joinedAt() {
-    return members.get(currentMember).joinedAt();
+    return members.get(selector.current()).joinedAt();
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
+import io.picsou.rsm.etcd.internal.client.MemberSelector;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.internal.Backoff;
@@ -55,7 +56,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
   private final long progressIntervalNanos;
   private final Backoff backoff;
   private volatile long lastResponseNanos = System.nanoTime();
-  private int currentMember;
+  private final MemberSelector selector;
 
   /** The generation of the current member when the last request was sent. */
   private long generation;
@@ -93,6 +94,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
     this.keys = keys;
     this.previousValues = previousValues;
     this.backoff = EtcdMember.backoff(config);
+    this.selector = new MemberSelector(config);
   }
 
   /** Returns when a watch last responded, on the scale of {@link System#nanoTime}. */
@@ -101,7 +103,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
   }
 
   private EtcdMember member() {
-    SharedMember shared = members.get(currentMember);
+    SharedMember shared = members.get(selector.current());
     generation = shared.generation();
     return shared.member();
   }
@@ -114,7 +116,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
     try {
       return !isCompactedAfter(revision);
     } catch (StatusRuntimeException e) {
-      members.get(currentMember).reconnect(generation, e.getStatus());
+      members.get(selector.current()).reconnect(generation, e.getStatus());
       return false;
     }
   }
@@ -147,7 +149,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
         throw e;
       }
       // A watch outlives its token, so the expiry must not end it.
-      members.get(currentMember).reconnect(generation, e.getStatus());
+      members.get(selector.current()).reconnect(generation, e.getStatus());
       return rangeOnce(request);
     }
   }
@@ -196,6 +198,9 @@ public final class MemberConnection implements Connection, AutoCloseable {
 
   @Override
   public WatchResponse poll(Duration timeout) throws InterruptedException {
+    if (members.get(selector.current()).probe().findsHang(selector, keys)) {
+      throw MemberSelector.HANGS.asRuntimeException();
+    }
     long start = System.nanoTime();
     WatchStream.Signal signal = stream.poll(timeout);
     if (signal == null) {
@@ -229,7 +234,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
   }
 
   EtcdMember.Kind kind() {
-    return members.get(currentMember).member().kind();
+    return members.get(selector.current()).member().kind();
   }
 
   @Override
@@ -274,7 +279,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
       throw new InterruptedException();
     }
     closeWatch();
-    EtcdMember member = members.get(currentMember).member();
+    EtcdMember member = members.get(selector.current()).member();
     boolean tooLarge = EtcdErrors.contains(failure, "exceeds maximum size");
     boolean futureRevision = EtcdErrors.isLost(failure);
     if ((tooLarge || (EtcdErrors.isPermanent(failure) && !futureRevision))
@@ -285,8 +290,8 @@ public final class MemberConnection implements Connection, AutoCloseable {
       LOG.info("etcd member {}: {}; trying the next member", member, EtcdErrors.text(failure));
       failureLogged = true;
     }
-    members.get(currentMember).reconnect(generation, failure);
-    currentMember = (currentMember + 1) % members.size();
+    members.get(selector.current()).reconnect(generation, failure);
+    selector.advance();
     long now = System.nanoTime();
     long pauseNanos = backoff.failed(now);
     if (backoff.exhausted(now)) {

@@ -12,10 +12,12 @@ import java.util.List;
  */
 public final class SharedMember implements AutoCloseable {
   private final EtcdMember member;
+  private final QuorumProbe probe;
   private long generation;
 
   private SharedMember(EtcdConfig config, String url) {
     this.member = new EtcdMember(config, url, /* requireLeader= */ true);
+    this.probe = new QuorumProbe(member);
   }
 
   /** Creates lazy connections to all members in the settings. */
@@ -25,6 +27,10 @@ public final class SharedMember implements AutoCloseable {
 
   EtcdMember member() {
     return member;
+  }
+
+  QuorumProbe probe() {
+    return probe;
   }
 
   /** Returns the number of reconnects so far. */

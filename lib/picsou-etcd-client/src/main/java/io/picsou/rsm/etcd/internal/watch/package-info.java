@@ -12,5 +12,7 @@
  * <p>{@link PrefixWatch} reads a prefix for {@link RangeWatch} and for change data capture. Its
  * {@link GapGuard} detects events that etcd may have dropped. Its {@link MemberConnection} uses one
  * {@link SharedMember} at a time, and has the rules for etcd's gRPC proxy.
+ *
+ * <p>Watches that know several members use a {@link QuorumProbe} to leave one that hangs.
  */
 package io.picsou.rsm.etcd.internal.watch;
