@@ -26,7 +26,7 @@ test-production:         ## the installation guide, with all servers of two secu
 test-all: install-all    ## the checks and all tests with fixed seeds, or some PARTS of them; needs root
 	scripts/with-containers.sh scripts/test-all.sh $(SLOW) $(SIZES) $(if $(SEED),$(call seeds,$(SEED)))
 
-test-etcd:               ## the fast tests and those for a newer etcd, with the RELEASE of etcd, such as 3.6.17; needs Go
+test-etcd:               ## the fast tests and those for a newer etcd, with the RELEASE of etcd, such as 3.7.0
 	etcd=$$(scripts/install-etcd-release.sh $(RELEASE)) && \
 	  scripts/run-tests.sh test-etcd -Dgroups='!slow | newer-etcd' -Dpicsou.etcd="$$etcd"
 

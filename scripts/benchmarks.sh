@@ -24,7 +24,7 @@ measure_pair() {
   local etcd round
   etcd=${PICSOU_ETCD:-$(scripts/install-newer-etcd.sh)} || return
   echo "PairSpeedIT#$*"
-  echo "$version; $("$etcd/etcd" --version | sed -n 1p); data in $data"
+  echo "$version; $("$etcd/etcd" --version | sed -n 1p) with a login and fsync of 5 ms; data in $data"
   for round in 1 2 3; do
     MODULES=system scripts/run-tests.sh benchmark -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false \
       -Dit.test="PairSpeedIT#$1" -Dpicsou.etcd="$etcd" -Dpicsou.data="$data" "${@:2}" >&2 || return

@@ -1,8 +1,15 @@
 #!/usr/bin/env bash
-# etcd, etcdctl and etcdutl, 3.5 or newer, for the tests that restore with --bump-revision. Prints the directory that holds them.
-# Debian 12 and Ubuntu 24.04 have only 3.4, so the packages come from the next release of the distribution.
+# etcd, etcdctl and etcdutl of a supported release, for the tests that resemble production. Prints the directory that holds them.
+# It builds them unless PATH has that release or a newer one.
 set -euo pipefail
 
-suite=trixie
-if grep -qs '^ID=ubuntu' /etc/os-release; then suite=resolute; fi
-APT_SUITE=$suite exec "$(dirname "$0")/install-programs.sh" newer-etcd "etcdutl etcd etcdctl" etcd-server etcd-client
+release=3.6.17
+
+if directory=$(command -v etcdutl) && directory=${directory%/*} && [[ -x "$directory/etcd" && -x "$directory/etcdctl" ]]; then
+  installed=$("$directory/etcd" --version | sed -n 's/^etcd Version: //p')
+  if printf '%s\n' "$release" "$installed" | sort -C -V; then
+    echo "$directory"
+    exit
+  fi
+fi
+exec "$(dirname "$0")/install-etcd-release.sh" "$release"

@@ -1,5 +1,6 @@
 package io.picsou.it.life;
 
+import com.google.common.collect.Lists;
 import com.google.common.util.concurrent.Futures;
 import io.etcd.jetcd.api.PutRequest;
 import io.grpc.Status;
@@ -7,7 +8,9 @@ import io.grpc.StatusRuntimeException;
 import io.picsou.it.fixtures.RepeatedAction;
 import io.picsou.rsm.etcd.EtcdClient;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
@@ -20,6 +23,8 @@ final class Clients implements AutoCloseable {
 
   private static final Duration PAUSE = Duration.ofMillis(200);
   private static final int BURST_WINDOW = 500;
+  private static final int LEASE_WINDOW = 20;
+  private static final int SESSION_TTL_SECONDS = 15;
 
   private final History history;
   private final Workload workload;
@@ -79,6 +84,15 @@ final class Clients implements AutoCloseable {
                       Stream.generate(() -> client.member().kvAsync().put(put))
                           .limit(BURST_WINDOW)
                           .toList())));
+    }
+  }
+
+  /** Adds keys of short leases, which are not part of a {@link State}. */
+  static void burstOfLeases(SiteEtcd etcd, int count) {
+    List<String> keys =
+        IntStream.range(0, count).mapToObj(i -> Workload.SESSIONS + "burst/" + i).toList();
+    for (List<String> window : Lists.partition(keys, LEASE_WINDOW)) {
+      etcd.call(client -> client.putWithNewLeases(window, SESSION_TTL_SECONDS));
     }
   }
 

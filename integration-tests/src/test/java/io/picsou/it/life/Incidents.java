@@ -59,6 +59,11 @@ final class Incidents {
     clients.awaitRounds(WRITES_DURING_FAULT);
   }
 
+  void stallDisk(Site site) {
+    site.etcd().stallDisk();
+    clients.awaitRounds(WRITES_DURING_FAULT);
+  }
+
   void cut() {
     pair.line().cut();
     clients.awaitRounds(WRITES_DURING_FAULT);
@@ -93,6 +98,15 @@ final class Incidents {
     }
     pair.primary().etcd().setFull(false);
     Clients.burst(pair.primary().etcd(), revisions);
+  }
+
+  void burstOfLeases(int keys) {
+    // Each key causes a second revision when it expires.
+    if (2 * keys >= MAX_REPLAY) {
+      causes.gap = true;
+    }
+    pair.primary().etcd().setFull(false);
+    Clients.burstOfLeases(pair.primary().etcd(), keys);
   }
 
   void lose(Loss loss) throws IOException, InterruptedException {

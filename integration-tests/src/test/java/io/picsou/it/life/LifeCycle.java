@@ -61,6 +61,7 @@ final class LifeCycle {
       case KILL -> incidents.fail(site(step), step.argument(1, Incidents.Server.class), Fault.KILL);
       case FREEZE ->
           incidents.fail(site(step), step.argument(1, Incidents.Server.class), Fault.FREEZE);
+      case STALL -> incidents.stallDisk(site(step));
       case CUT -> incidents.cut();
       case FILL -> incidents.fill(site(step));
       case RECOVER -> context.pair().recover();
@@ -69,6 +70,7 @@ final class LifeCycle {
       case COMPACT -> incidents.compact(site(step));
       case WRITE -> context.clients().awaitRounds(step.number());
       case BURST -> incidents.burst(step.number());
+      case LEASES -> incidents.burstOfLeases(step.number());
       case BALLAST -> Clients.addBallast(context.pair().primary().etcd());
       case LOSE -> incidents.lose(step.argument(0, Incidents.Loss.class));
       case REBUILD -> {

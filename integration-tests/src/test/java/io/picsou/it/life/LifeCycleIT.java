@@ -37,8 +37,16 @@ class LifeCycleIT {
         "short",
         """
         bump ballast start kill:primary:member hand-over:4 switch bump heal
-        cut start lose:etcd promote compact:primary fail-back heal
+        cut start lose:etcd promote compact:primary fail-back
+        stall:primary leases:1000 start heal
         """);
+  }
+
+  @Test
+  void stalledDisksStopNeitherReplicationNorAFailover() throws Exception {
+    run(
+        "stalled-disks",
+        "start stall:primary stall:standby leases:1000 start switch heal stall:standby leases:1000 lose:killed promote fail-back heal");
   }
 
   @Test

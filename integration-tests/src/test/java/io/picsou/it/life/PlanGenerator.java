@@ -60,11 +60,12 @@ final class PlanGenerator {
   }
 
   private String fault() {
-    return switch (random.nextInt(8)) {
+    return switch (random.nextInt(9)) {
       case 0 -> "cut";
       case 1 -> "fill" + role();
       case 2 -> oneOf("delete-topics", "delete-topics", "wipe-kafka") + role();
       case 3 -> "stop";
+      case 4 -> "stall" + role();
       default ->
           oneOf("kill", "freeze") + role() + oneOf(":member", ":member", ":broker", ":worker");
     };
@@ -73,7 +74,12 @@ final class PlanGenerator {
   private String workload() {
     int burst = random.nextInt(5) == 0 ? 30_000 : 2_000;
     return oneOf(
-        "compact:primary", "compact:primary", "compact" + role(), "write:50", "burst:" + burst);
+        "compact:primary",
+        "compact:primary",
+        "compact" + role(),
+        "write:50",
+        "burst:" + burst,
+        "leases:1000");
   }
 
   private String procedure() {

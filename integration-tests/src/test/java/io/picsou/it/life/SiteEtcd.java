@@ -10,6 +10,7 @@ import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.rsm.etcd.SlowDisk;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -20,8 +21,9 @@ import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
- * The three etcd members of a site, with logins. The test's own requests go to the first member,
- * and only the last one fails alone. Any thread may send requests, but only one may inject faults.
+ * The three etcd members of a site, with slow disks and the user of docs/install.md. The test's own
+ * requests go to the first member, and only the last one fails alone. Any thread may send requests,
+ * but only one may inject faults.
  */
 final class SiteEtcd implements AutoCloseable {
   static final int MEMBERS = 3;
@@ -40,14 +42,13 @@ final class SiteEtcd implements AutoCloseable {
 
   SiteEtcd(Path directory) {
     this.directory = directory;
-    // Only processes fail here, so the page cache is as durable as a disk.
     cluster =
-        EtcdCluster.start(
+        EtcdCluster.startOnSlowDisks(
             directory,
             MEMBERS,
+            SlowDisk.PRODUCTION,
             ROOT,
             "--bcrypt-cost=4",
-            "--unsafe-no-fsync",
             "--heartbeat-interval=200",
             "--election-timeout=2000");
     client = new AtomicReference<>(cluster.client(0));
@@ -137,6 +138,10 @@ final class SiteEtcd implements AutoCloseable {
     fail(LAST, fault);
   }
 
+  void stallDisk() {
+    cluster.disk(LAST).stall();
+  }
+
   void failAll(Fault fault) {
     IntStream.range(0, MEMBERS).forEach(member -> fail(member, fault));
   }
@@ -155,6 +160,7 @@ final class SiteEtcd implements AutoCloseable {
   }
 
   void recover() {
+    cluster.disk(LAST).recover();
     membersWith(Fault.FREEZE).forEach(cluster::resume);
     cluster.restartAll(membersWith(Fault.KILL).toArray());
     faults.clear();
@@ -168,6 +174,7 @@ final class SiteEtcd implements AutoCloseable {
   void replaceMember() {
     cluster.removeMember();
     faults.remove(LAST);
+    cluster.disk(LAST).recover();
     cluster.addMember();
   }
 
@@ -183,6 +190,7 @@ final class SiteEtcd implements AutoCloseable {
 
   /** Restores all members in place, with further flags of {@code snapshot restore}. */
   void restore(Path backup, String... flags) {
+    cluster.disk(LAST).recover();
     cluster.restore(backup, /* sameId= */ true, flags);
     faults.clear();
     reconnect();
@@ -190,6 +198,7 @@ final class SiteEtcd implements AutoCloseable {
 
   /** Starts a new cluster at the same addresses, with the same users. */
   void wipe() {
+    cluster.disk(LAST).recover();
     cluster.wipe();
     faults.clear();
     full = false;

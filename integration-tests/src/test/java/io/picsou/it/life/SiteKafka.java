@@ -52,7 +52,10 @@ final class SiteKafka implements AutoCloseable {
             "offset.flush.interval.ms", "5000",
             "metadata.max.age.ms", "5000",
             "request.timeout.ms", "10000"));
-    worker = new ConnectWorkers(directory, List.of(Host.loopback("worker")), jvm, settings);
+    Jvm onLargeHost =
+        new KafkaJvm(TestFiles.kafkaLibs(), List.of("-XX:ActiveProcessorCount=32"))
+            .withHeap("512m");
+    worker = new ConnectWorkers(directory, List.of(Host.loopback("worker")), onLargeHost, settings);
     rest =
         new ConnectClient(
             List.of(WorkerAddress.parse(workerUrl())),

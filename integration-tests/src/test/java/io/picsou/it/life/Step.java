@@ -20,6 +20,8 @@ record Step(Step.Kind kind, List<String> arguments) {
     KILL(SERVER),
     /** A server is suspended, and its connections stay open. */
     FREEZE(SERVER),
+    /** The disk of an etcd member stalls, and its process keeps running. */
+    STALL(ROLE),
     /** The line between the sites drops all data. */
     CUT(""),
     /** An etcd cluster has the alarm NOSPACE, and accepts only deletions. */
@@ -36,6 +38,10 @@ record Step(Step.Kind kind, List<String> arguments) {
     WRITE(NUMBER),
     /** The primary gets this many revisions as fast as it can. */
     BURST(NUMBER),
+    /**
+     * The primary gets this many keys as fast as it can, each with a new lease that soon expires.
+     */
+    LEASES(NUMBER),
     /**
      * The primary gets 3 MB of keys that never change, so that later steps meet unfinished
      * snapshots.

@@ -4,7 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.io.Closer;
+import io.etcd.jetcd.api.AuthGrpc;
+import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.RequestOp;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
+import io.grpc.stub.MetadataUtils;
 import io.picsou.bench.compare.Spread;
 import io.picsou.bench.etcd.EtcdLoad;
 import io.picsou.bench.etcd.TimedWrites;
@@ -16,12 +22,14 @@ import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.rsm.etcd.SlowDisk;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.testkit.ConnectWorkers;
 import io.picsou.testkit.Host;
 import io.picsou.testkit.Jvm;
 import io.picsou.testkit.ServerProcess;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,8 +54,10 @@ import org.junit.jupiter.api.io.TempDirFactory;
  * The measurements of a pair that scripts/benchmarks.sh runs, by default at a small size. They
  * print times, and assert only the data. {@code -Dpicsou.keys} sets the number of keys, {@code
  * -Dpicsou.seconds} how long the age is sampled, and {@code -Dpicsou.data} the servers' directory.
+ * The members have slow disks, and the pair has the etcd user of docs/install.md.
  */
 @Tag("slow")
+@Tag("newer-etcd")
 class PairSpeedIT {
   private static final int KEYS = Integer.getInteger("picsou.keys", 2_000);
   private static final int SECONDS = Integer.getInteger("picsou.seconds", 2);
@@ -57,6 +67,22 @@ class PairSpeedIT {
   private static final long TTL_SECONDS = 3_600;
   private static final Duration TIMEOUT = Duration.ofMinutes(10);
   private static final String QUOTA = "--quota-backend-bytes=" + (8L << 30);
+  private static final String USER = "picsou";
+  private static final String PASSWORD = "secret";
+
+  /**
+   * The test's own requests have a long timeout, because a compaction pauses after every 1,000
+   * keys.
+   */
+  private static final Map<String, String> ROOT =
+      Map.of(
+          EtcdConfig.USER,
+          "root",
+          EtcdConfig.PASSWORD,
+          PASSWORD,
+          EtcdConfig.REQUEST_TIMEOUT,
+          "" + TIMEOUT.toMillis());
+
   private static final String MARKER = "picsou/applied/snapshot/a";
 
   /** The options that the launcher gives a failover. */
@@ -101,7 +127,6 @@ class PairSpeedIT {
   }
 
   @Test
-  @Tag("newer-etcd")
   void recovery() throws Exception {
     startServers(1, "");
     b.restore(backUp(b), /* sameId= */ true, "--bump-revision=1000000000000", "--mark-compacted");
@@ -135,7 +160,9 @@ class PairSpeedIT {
     startServers(3, "picsou.bandwidth.limit.bytes.per.second=1250000");
     fill(2_000, 0);
     copy();
-    try (TimedWrites writes = new TimedWrites(List.of(a.endpoint(0)), List.of(b.endpoint(0)), 500);
+    try (TimedWrites writes =
+            new TimedWrites(
+                List.of(a.endpoint(0)), List.of(b.endpoint(0)), 500, PairSpeedIT::logIn);
         EtcdClient client = a.client(0)) {
       writes.writeOne();
       await().atMost(TIMEOUT).until(writes::hasLast);
@@ -160,10 +187,8 @@ class PairSpeedIT {
 
   /** Starts etcd and a worker for each site, and one broker. Writes the pair file. */
   private void startServers(int members, String setting) throws IOException, InterruptedException {
-    a = EtcdCluster.start(directory.resolve("a"), members, QUOTA);
-    servers.register(a::close);
-    b = EtcdCluster.start(directory.resolve("b"), members, QUOTA);
-    servers.register(b::close);
+    a = startEtcd("a", members);
+    b = startEtcd("b", members);
     KafkaProcess kafka = KafkaProcess.start(directory.resolve("kafka"));
     servers.register(kafka::close);
     workerOfA = startWorker("worker-a", kafka);
@@ -171,10 +196,41 @@ class PairSpeedIT {
     workerOfA.awaitReady();
     workerOfB.awaitReady();
     String sides = PairLines.side("a", a, workerOfA) + PairLines.side("b", b, workerOfB);
+    String login = "etcd.user=%s%netcd.password=%s%n".formatted(USER, PASSWORD);
     // TimedWrites uses the second prefix.
     pair =
         Files.writeString(
-            directory.resolve("pair.properties"), sides.replace("=app/", "=app/,bench/") + setting);
+            directory.resolve("pair.properties"),
+            sides.replace("=app/", "=app/,bench/") + login + setting);
+  }
+
+  private EtcdCluster startEtcd(String side, int members) {
+    EtcdCluster cluster =
+        EtcdCluster.startOnSlowDisks(
+            directory.resolve(side), members, SlowDisk.PRODUCTION, ROOT, QUOTA);
+    servers.register(cluster::close);
+    Etcdctl.addUser(cluster, USER, List.of(""), List.of());
+    Etcdctl.enableAuthentication(cluster);
+    return cluster;
+  }
+
+  private static io.picsou.bench.etcd.EtcdClient logIn(String endpoint) {
+    ManagedChannel channel =
+        ManagedChannelBuilder.forTarget(URI.create(endpoint).getAuthority()).usePlaintext().build();
+    try {
+      String token =
+          AuthGrpc.newBlockingStub(channel)
+              .withDeadlineAfter(TIMEOUT)
+              .authenticate(
+                  AuthenticateRequest.newBuilder().setName(USER).setPassword(PASSWORD).build())
+              .getToken();
+      Metadata headers = new Metadata();
+      headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
+      return new io.picsou.bench.etcd.EtcdClient(
+          endpoint, MetadataUtils.newAttachHeadersInterceptor(headers));
+    } finally {
+      channel.shutdownNow();
+    }
   }
 
   private void copy() {
@@ -240,9 +296,7 @@ class PairSpeedIT {
     Random random = new Random(1);
     byte[] noise = new byte[bytes / 8];
     long lease = 0;
-    // The compaction pauses after every 1,000 keys, so it can outlast the default timeout.
-    Map<String, String> settings = Map.of(EtcdConfig.REQUEST_TIMEOUT, "" + TIMEOUT.toMillis());
-    try (EtcdClient client = new EtcdClient(a.endpoint(0), settings)) {
+    try (EtcdClient client = a.client(0)) {
       for (int first = 0; first < KEYS; first += KEYS_PER_REVISION) {
         List<RequestOp> puts = new ArrayList<>();
         for (int i = first; i < Math.min(KEYS, first + KEYS_PER_REVISION); i++) {

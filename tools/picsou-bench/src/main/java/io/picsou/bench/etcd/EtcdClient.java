@@ -11,6 +11,7 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
+import io.grpc.ClientInterceptor;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
@@ -33,11 +34,12 @@ public final class EtcdClient implements AutoCloseable {
   private final ManagedChannel channel;
 
   /** Creates a client for a member's client URL, which has the form http://host:port. */
-  public EtcdClient(String endpoint) {
+  public EtcdClient(String endpoint, ClientInterceptor... interceptors) {
     channel =
         Grpc.newChannelBuilder(
                 endpoint.substring(endpoint.indexOf("://") + 3),
                 InsecureChannelCredentials.create())
+            .intercept(interceptors)
             .maxInboundMessageSize(MAX_MESSAGE_BYTES)
             .build();
   }

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.Function;
 
 /**
  * Writes updates to one etcd cluster, or the same updates to two. It writes at a fixed rate or as
@@ -44,13 +45,17 @@ public final class EtcdLoad implements AutoCloseable {
    * @param perSecond the updates per second, or 0 for as many as the clusters accept
    */
   public EtcdLoad(List<List<String>> endpoints, UpdateGenerator updates, double perSecond) {
-    this(endpoints, updates::of, perSecond, OUTSTANDING);
+    this(endpoints, EtcdClient::new, updates::of, perSecond, OUTSTANDING);
   }
 
-  EtcdLoad(List<List<String>> endpoints, Updates updates, double perSecond, int maxInFlight) {
+  EtcdLoad(
+      List<List<String>> endpoints,
+      Function<String, EtcdClient> connect,
+      Updates updates,
+      double perSecond,
+      int maxInFlight) {
     this.maxInFlight = maxInFlight;
-    this.clusters =
-        endpoints.stream().map(each -> each.stream().map(EtcdClient::new).toList()).toList();
+    this.clusters = endpoints.stream().map(each -> each.stream().map(connect).toList()).toList();
     this.updates = updates;
     this.perSecond = perSecond;
     this.permits = new Semaphore(maxInFlight * clusters.size());

@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
 
 /**
  * Writes to one etcd cluster, and observes from outside what has reached its copy. Write n = 1, 2,
@@ -24,6 +25,7 @@ public final class TimedWrites implements AutoCloseable {
   private static final ByteString END = ByteString.copyFromUtf8("bench0");
 
   private final List<String> sourceEndpoints;
+  private final Function<String, EtcdClient> connect;
   private final EtcdClient source;
   private final EtcdClient target;
   private final Payloads payloads;
@@ -33,9 +35,21 @@ public final class TimedWrites implements AutoCloseable {
 
   /** Prepares the clients for values of the given size, which must be at least 8 bytes. */
   public TimedWrites(List<String> sourceEndpoints, List<String> targetEndpoints, int bytes) {
+    this(sourceEndpoints, targetEndpoints, bytes, EtcdClient::new);
+  }
+
+  /**
+   * Does the same with a function that creates the client of an endpoint, such as one that logs in.
+   */
+  public TimedWrites(
+      List<String> sourceEndpoints,
+      List<String> targetEndpoints,
+      int bytes,
+      Function<String, EtcdClient> connect) {
+    this.connect = connect;
     this.sourceEndpoints = List.copyOf(sourceEndpoints);
-    this.source = new EtcdClient(sourceEndpoints.get(0));
-    this.target = new EtcdClient(targetEndpoints.get(0));
+    this.source = connect.apply(sourceEndpoints.get(0));
+    this.target = connect.apply(targetEndpoints.get(0));
     this.payloads = Payloads.random(bytes);
   }
 
@@ -54,7 +68,8 @@ public final class TimedWrites implements AutoCloseable {
   /** Starts writing at a rate, or at full speed for 0. The caller stops and closes the load. */
   public EtcdLoad start(int perSecond) {
     EtcdLoad load =
-        new EtcdLoad(List.of(sourceEndpoints), (cluster, n) -> next(), perSecond, MAX_IN_FLIGHT);
+        new EtcdLoad(
+            List.of(sourceEndpoints), connect, (cluster, n) -> next(), perSecond, MAX_IN_FLIGHT);
     load.start(System.nanoTime());
     return load;
   }
