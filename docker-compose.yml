@@ -101,7 +101,7 @@ services:
     restart: on-failure
     environment:
       KAFKA_HEAP_OPTS: >-
-        -Xmx512m ${PICSOU_JAVA_OPTIONS:-} -Djava.rmi.server.hostname=localhost
+        -Xmx1g ${PICSOU_JAVA_OPTIONS:-} -Djava.rmi.server.hostname=localhost
         -Dcom.sun.management.jmxremote.port=19083 -Dcom.sun.management.jmxremote.rmi.port=19083
         -Dcom.sun.management.jmxremote.authenticate=false -Dcom.sun.management.jmxremote.ssl=false
         -javaagent:/jmx-exporter/jmx_prometheus_javaagent.jar=9404:/prometheus/jmx-exporter.yml
@@ -115,7 +115,7 @@ services:
     restart: on-failure
     environment:
       KAFKA_HEAP_OPTS: >-
-        -Xmx512m ${PICSOU_JAVA_OPTIONS:-} -Djava.rmi.server.hostname=localhost
+        -Xmx1g ${PICSOU_JAVA_OPTIONS:-} -Djava.rmi.server.hostname=localhost
         -Dcom.sun.management.jmxremote.port=29083 -Dcom.sun.management.jmxremote.rmi.port=29083
         -Dcom.sun.management.jmxremote.authenticate=false -Dcom.sun.management.jmxremote.ssl=false
         -javaagent:/jmx-exporter/jmx_prometheus_javaagent.jar=9404:/prometheus/jmx-exporter.yml

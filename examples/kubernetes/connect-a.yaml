@@ -23,6 +23,9 @@ spec:
     config.storage.replication.factor: -1
     offset.storage.replication.factor: -1
     status.storage.replication.factor: -1
+  # By default, Strimzi gives 75% of the limit to the heap, which leaves too little native memory. See docs/guides/sizing.md.
+  jvmOptions:
+    "-Xmx": 1g
   resources:
     requests:
       memory: 2Gi
