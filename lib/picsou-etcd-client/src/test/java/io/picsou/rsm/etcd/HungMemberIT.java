@@ -5,7 +5,7 @@ import static org.awaitility.Awaitility.await;
 
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.StatusRuntimeException;
-import io.picsou.rsm.RsmException;
+import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
@@ -133,23 +133,33 @@ class HungMemberIT {
   }
 
   @Test
-  void requestsLeaveAFrozenMemberAndLaterClientsAvoidIt() throws Exception {
+  void requestsLeaveAFrozenMemberAndOtherClientsAvoidIt() throws Exception {
     cluster.pause(0);
     try (KvClient first = new KvClient(config, Duration.ofMinutes(1));
-        KvClient impatient = new KvClient(config, POLL)) {
+        KvClient idle = new KvClient(config, Duration.ofMinutes(1))) {
       first.call("writing", Requests.txn(List.of(EtcdClient.putOp("large", "x".repeat(1 << 20)))));
       assertThat(first.repeated()).isTrue();
-
-      // Each of these requests replaces the last one before any deadline.
-      AtomicLong keys = new AtomicLong();
-      await()
-          .ignoreExceptionsInstanceOf(RsmException.class)
-          .untilAsserted(
-              () -> impatient.get("reading", EtcdClient.bytes("key" + keys.incrementAndGet()), 0));
+      assertReadsAtFirstAttempt(idle);
     }
     try (KvClient later = new KvClient(config, Duration.ofMinutes(1))) {
-      assertThat(later.get("reading", EtcdClient.bytes("large"), 0).getVersion()).isPositive();
-      assertThat(later.repeated()).isFalse();
+      assertReadsAtFirstAttempt(later);
+    }
+  }
+
+  private static void assertReadsAtFirstAttempt(KvClient requests) throws InterruptedException {
+    assertThat(requests.get("reading", EtcdClient.bytes("large"), 0).getVersion()).isPositive();
+    assertThat(requests.repeated()).isFalse();
+  }
+
+  @Test
+  void requestsThatReplaceEachOtherLeaveAStalledMemberWithoutReportingAnOutage() {
+    stallDisk();
+    AtomicLong keys = new AtomicLong();
+    try (KvClient requests = new KvClient(config, POLL)) {
+      await()
+          .ignoreExceptionsInstanceOf(UnansweredException.class)
+          .untilAsserted(
+              () -> requests.get("reading", EtcdClient.bytes("key" + keys.incrementAndGet()), 0));
     }
   }
 }

@@ -4,6 +4,7 @@ import com.google.common.collect.Iterables;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.client.LeaseClient;
+import io.picsou.rsm.internal.Backoff;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,8 +19,9 @@ import java.util.concurrent.CancellationException;
 final class SourceTtls implements AutoCloseable {
   private static final Duration POLL = Duration.ofMillis(500);
 
-  /** The pause after a refusal. A refused login costs etcd a password hash. */
-  private static final long REFUSED_NANOS = Duration.ofSeconds(10).toNanos();
+  /** Spaces the attempts after refusals, because each refused login costs etcd a password hash. */
+  private final Backoff backoff =
+      new Backoff(Duration.ofMillis(100), Duration.ofSeconds(10), Duration.ZERO);
 
   private final LeaseClient leases;
   private final MirrorContext context;
@@ -50,14 +52,16 @@ final class SourceTtls implements AutoCloseable {
     }
     while (!closed && !context.stopped()) {
       try {
-        return leases.grantedTtls(ids);
+        Map<Long, Long> ttls = leases.grantedTtls(ids);
+        backoff.succeeded();
+        return ttls;
       } catch (RsmException e) {
         if (!e.retriable()) {
           if (!refused) {
             context.log("source: " + e.getMessage() + ". Promotion will have to estimate TTLs");
           }
           refused = true;
-          retryAtNanos = System.nanoTime() + REFUSED_NANOS;
+          retryAtNanos = System.nanoTime() + backoff.failed(System.nanoTime());
           return Map.of();
         }
       }

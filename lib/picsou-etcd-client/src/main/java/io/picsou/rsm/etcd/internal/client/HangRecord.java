@@ -2,6 +2,8 @@ package io.picsou.rsm.etcd.internal.client;
 
 import com.google.common.collect.Comparators;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -11,8 +13,10 @@ import java.util.Optional;
 final class HangRecord {
   static final Duration MIN_GRACE = Duration.ofSeconds(1);
 
-  /** For this long, other clients leave a member that hangs without a check of their own. */
-  static final Duration VALIDITY = Duration.ofSeconds(10);
+  /**
+   * For this long after a hang, new clients begin with its replacement instead of the first member.
+   */
+  static final Duration PREFERENCE = Duration.ofHours(1);
 
   /** The minimum time between the starts of two checks. */
   static final Duration CHECK_INTERVAL = Duration.ofSeconds(4);
@@ -22,7 +26,10 @@ final class HangRecord {
 
   private static final Duration MAX_GRACE = Duration.ofMinutes(2);
 
-  private record Hang(int member, int replacement, long foundNanos, Duration grace) {}
+  private record Hang(int replacement, long foundNanos, Duration grace) {}
+
+  /** When each member was last found to hang. */
+  private final Map<Integer, Long> foundNanos = new HashMap<>();
 
   /** The last hang, or null. */
   private Hang hang;
@@ -34,13 +41,16 @@ final class HangRecord {
   private Long checkedNanos;
 
   /** Returns the member with which a new client begins. */
-  synchronized int firstMember() {
-    return hang == null ? 0 : hang.replacement();
+  synchronized int firstMember(long nowNanos) {
+    return hasHangWithin(PREFERENCE, nowNanos) ? hang.replacement() : 0;
   }
 
-  /** Returns the member to use instead of one that is known to hang, or else the same one. */
-  synchronized int replacementOf(int member, long nowNanos) {
-    return hasHangWithin(VALIDITY, nowNanos) && hang.member() == member
+  /**
+   * Returns the member to use instead of one that was found to hang after the given time, or else
+   * the same one.
+   */
+  synchronized int replacementOf(int member, long sinceNanos) {
+    return foundNanos.getOrDefault(member, sinceNanos) - sinceNanos > 0
         ? hang.replacement()
         : member;
   }
@@ -64,7 +74,8 @@ final class HangRecord {
   /** Ends the running check. The two members are the same unless it has found a hang. */
   synchronized void endCheck(int member, int replacement, long nowNanos) {
     if (replacement != member) {
-      hang = new Hang(member, replacement, nowNanos, running);
+      hang = new Hang(replacement, nowNanos, running);
+      foundNanos.put(member, nowNanos);
     }
     running = null;
   }

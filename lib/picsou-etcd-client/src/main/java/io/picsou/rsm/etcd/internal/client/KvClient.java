@@ -163,6 +163,11 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
                     .txn(each)));
   }
 
+  /** Returns the index of the current member, which may change with any request. */
+  public int currentMember() {
+    return selector.current();
+  }
+
   /** Returns the status of the current member. */
   public StatusResponse status() throws InterruptedException {
     StatusRequest request = StatusRequest.getDefaultInstance();
@@ -258,6 +263,9 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
     while (true) {
       awaitBackoff(what, deadline);
       if (pendingResponse == null || !request.equals(pendingRequest)) {
+        if (selector.isKnownToHang()) {
+          leaveHungMember();
+        }
         if (pendingResponse == null || pendingResponse.isDone()) {
           waitingSinceNanos = System.nanoTime();
         }
@@ -275,9 +283,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
         return response;
       } catch (TimeoutException e) {
         if (System.nanoTime() - waitingSinceNanos >= OVERDUE_NANOS && selector.checkForHang()) {
-          cancelPending();
-          pendingResponse = null;
-          onFailure(what, MemberSelector.HANGS);
+          leaveHungMember();
         } else if (System.nanoTime() - deadline >= 0) {
           throw unanswered(what);
         }
@@ -305,6 +311,14 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
     if (deadline - retryAtNanos < 0) {
       throw unanswered(what);
     }
+  }
+
+  /** This counts as no failure and needs no backoff, because another member has just responded. */
+  private void leaveHungMember() {
+    cancelPending();
+    pendingResponse = null;
+    members.get(selector.current()).reconnect(Status.UNAVAILABLE);
+    selector.advance();
   }
 
   private void cancelPending() {

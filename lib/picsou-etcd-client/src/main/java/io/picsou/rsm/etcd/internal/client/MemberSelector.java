@@ -1,7 +1,6 @@
 package io.picsou.rsm.etcd.internal.client;
 
 import com.google.common.cache.CacheBuilder;
-import io.grpc.Status;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.time.Duration;
 import java.util.List;
@@ -21,9 +20,6 @@ import org.slf4j.LoggerFactory;
  * <p>One thread uses it, but any thread may call {@link #current}.
  */
 public final class MemberSelector {
-  /** The failure that clients report when they leave a member that hangs. */
-  public static final Status HANGS =
-      Status.UNAVAILABLE.withDescription("the member does not respond, although another one does");
 
   /** How often a waiting client should ask whether its member hangs. */
   public static final Duration POLL = Duration.ofMillis(200);
@@ -39,11 +35,14 @@ public final class MemberSelector {
   private final HangRecord hangs;
   private volatile int current;
 
+  /** When this client chose its member, or last saw it keep up. Earlier hangs do not count. */
+  private long trustedNanos = System.nanoTime();
+
   public MemberSelector(EtcdConfig config) {
     this.config = config;
     this.endpoints = config.endpoints();
     this.hangs = RECORDS.computeIfAbsent(endpoints, each -> new HangRecord());
-    this.current = hangs.firstMember();
+    this.current = hangs.firstMember(trustedNanos);
   }
 
   /** Returns the index of the member to use. */
@@ -58,8 +57,19 @@ public final class MemberSelector {
 
   /** Leaves the current member, because it has failed or hangs. */
   public void advance() {
-    int replacement = hangs.replacementOf(current, System.nanoTime());
+    int replacement = hangs.replacementOf(current, trustedNanos);
     current = replacement == current ? (current + 1) % endpoints.size() : replacement;
+    trustedNanos = System.nanoTime();
+  }
+
+  /** Records that the current member serves linearizable reads. */
+  public void confirm() {
+    trustedNanos = System.nanoTime();
+  }
+
+  /** Returns whether the check of any client has found that the current member hangs. */
+  public boolean isKnownToHang() {
+    return hangs.replacementOf(current, trustedNanos) != current;
   }
 
   /**
@@ -67,13 +77,11 @@ public final class MemberSelector {
    * is overdue.
    */
   public boolean checkForHang() {
-    int member = current;
-    long now = System.nanoTime();
-    if (hangs.replacementOf(member, now) != member) {
+    if (isKnownToHang()) {
       return true;
     }
     if (hasAlternative()) {
-      hangs.beginCheck(member, now).ifPresent(grace -> startCheck(member, grace));
+      hangs.beginCheck(current, System.nanoTime()).ifPresent(grace -> startCheck(current, grace));
     }
     return false;
   }

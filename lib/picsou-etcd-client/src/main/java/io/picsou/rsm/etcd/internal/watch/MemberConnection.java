@@ -199,7 +199,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
   @Override
   public WatchResponse poll(Duration timeout) throws InterruptedException {
     if (members.get(selector.current()).probe().findsHang(selector, keys)) {
-      throw MemberSelector.HANGS.asRuntimeException();
+      throw Status.UNAVAILABLE.withDescription("the member hangs").asRuntimeException();
     }
     long start = System.nanoTime();
     WatchStream.Signal signal = stream.poll(timeout);

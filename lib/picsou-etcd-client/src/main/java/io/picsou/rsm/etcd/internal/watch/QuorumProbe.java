@@ -18,7 +18,7 @@ final class QuorumProbe {
    * A watch tolerates a longer delay than a request, because a new watch can cost a comparison of
    * all keys.
    */
-  private static final long OVERDUE_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final long OVERDUE_NANOS = Duration.ofSeconds(4).toNanos();
 
   private final EtcdMember member;
   private ListenableFuture<Boolean> served = Futures.immediateFuture(true);
@@ -37,12 +37,20 @@ final class QuorumProbe {
    * @param selector the selector that has chosen this member
    * @param keys the watched keys, which the user may read
    */
-  boolean findsHang(MemberSelector selector, KeyInterval keys) {
-    return selector.hasAlternative() && isOverdue(keys) && selector.checkForHang();
+  synchronized boolean findsHang(MemberSelector selector, KeyInterval keys) {
+    if (!selector.hasAlternative()) {
+      return false;
+    }
+    long now = System.nanoTime();
+    sendIfDue(keys, now);
+    if (isServed()) {
+      selector.confirm();
+      return false;
+    }
+    return now - waitingSinceNanos >= OVERDUE_NANOS && selector.checkForHang();
   }
 
-  private synchronized boolean isOverdue(KeyInterval keys) {
-    long now = System.nanoTime();
+  private void sendIfDue(KeyInterval keys, long now) {
     if (served.isDone() && now - sentNanos >= INTERVAL_NANOS) {
       if (isServed()) {
         waitingSinceNanos = now;
@@ -50,7 +58,6 @@ final class QuorumProbe {
       sentNanos = now;
       served = member.probeQuorum(keys.requestKey());
     }
-    return !isServed() && now - waitingSinceNanos >= OVERDUE_NANOS;
   }
 
   private boolean isServed() {

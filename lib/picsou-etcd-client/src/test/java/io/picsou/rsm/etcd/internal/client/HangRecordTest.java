@@ -7,8 +7,10 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class HangRecordTest {
+  private static final long START = -1_000;
+
   private final HangRecord hangs = new HangRecord();
-  private long now = -1_000;
+  private long now = START;
 
   private Duration check(int member, int replacement) {
     Duration grace = hangs.beginCheck(member, now).orElseThrow();
@@ -20,22 +22,31 @@ class HangRecordTest {
   @Test
   void aMemberThatIsOnlySlowIsKept() {
     check(0, 0);
-    assertThat(hangs.replacementOf(0, now)).isZero();
-    assertThat(hangs.firstMember()).isZero();
+    assertThat(hangs.replacementOf(0, START)).isZero();
+    assertThat(hangs.firstMember(now)).isZero();
   }
 
   @Test
-  void aHangMovesOnlyTheClientsOfThatMember() {
+  void idleClientsLeaveEveryMemberThatHasHung() {
     check(0, 2);
-    assertThat(hangs.replacementOf(0, now)).isEqualTo(2);
-    assertThat(hangs.replacementOf(1, now)).isOne();
+    check(2, 4);
+    assertThat(List.of(0, 1, 2, 3, 4))
+        .map(member -> hangs.replacementOf(member, START))
+        .containsExactly(4, 1, 4, 3, 4);
+  }
+
+  /** The member may have recovered, and be the only one that the client can reach. */
+  @Test
+  void aClientMayReturnToAMemberThatHasHung() {
+    check(0, 2);
+    assertThat(hangs.replacementOf(0, now + 1)).isZero();
   }
 
   @Test
-  void anOldHangOnlyGuidesNewClients() {
+  void newClientsPreferTheReplacementForALimitedTime() {
     check(0, 2);
-    assertThat(hangs.replacementOf(0, now + HangRecord.VALIDITY.toNanos())).isZero();
-    assertThat(hangs.firstMember()).isEqualTo(2);
+    assertThat(hangs.firstMember(now)).isEqualTo(2);
+    assertThat(hangs.firstMember(now + HangRecord.PREFERENCE.toNanos())).isZero();
   }
 
   @Test

@@ -23,6 +23,7 @@ public final class RaftProbe {
   private final EtcdConfig member;
 
   private ResponseHeader before;
+  private int sampledMember;
   private StatusResponse status;
   private int statusFailures;
 
@@ -53,6 +54,7 @@ public final class RaftProbe {
       if (before == null) {
         // The read is linearizable, so the member is up to date when it reports its status.
         before = header();
+        sampledMember = requests.currentMember();
       }
       if (status == null) {
         status = status();
@@ -79,7 +81,9 @@ public final class RaftProbe {
   /** All three responses must come from one Raft log, and none from a member that lags. */
   private void failIfInterrupted() {
     if (status.getRaftIndex() > 0
-        && (requests.repeated() || status.getHeader().getRevision() < before.getRevision())) {
+        && (requests.repeated()
+            || requests.currentMember() != sampledMember
+            || status.getHeader().getRevision() < before.getRevision())) {
       reset();
       throw new UnansweredException("reading the Raft index of etcd " + requests);
     }
