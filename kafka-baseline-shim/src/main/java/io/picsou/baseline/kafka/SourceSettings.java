@@ -68,7 +68,7 @@ final class SourceSettings {
 
   static LogSource source(AbstractConfig config) {
     return switch (config.getString(SOURCE)) {
-      case FILE -> after -> FileLogReader.open(new FileConfig(config).path(), after);
+      case FILE -> after -> FileLogReader.openDurable(new FileConfig(config).path(), after);
       case ETCD -> after -> EtcdLogReader.open(new EtcdConfig(config), after, null);
       case GENERATOR ->
           after ->

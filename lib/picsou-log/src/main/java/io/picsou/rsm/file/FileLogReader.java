@@ -59,6 +59,14 @@ public final class FileLogReader implements CommittedLogReader {
             /* positionIsHint= */ true));
   }
 
+  /**
+   * Like {@link #open(Path, long)}, but syncs the file before it returns an entry. Use it to
+   * replicate a log, because other readers may return entries that a power failure removes.
+   */
+  public static FileLogReader openDurable(Path path, long after) {
+    return new FileLogReader(open(path, after).follower.syncing(Disk.LOCAL));
+  }
+
   @Override
   public Frame read(int maxBytes, Duration timeout) throws InterruptedException {
     return follower.read(maxBytes, timeout);

@@ -31,6 +31,7 @@ final class FollowedFile implements AutoCloseable {
   private final FileOffset start;
   private final boolean positionIsHint;
   private final FileChannel channel;
+  private final ReaderSync sync;
 
   /** Identifies the opened file, to detect its replacement. Null if the file system has no keys. */
   private final Object fileKey;
@@ -60,9 +61,16 @@ final class FollowedFile implements AutoCloseable {
    *
    * @param base the sequence number that is expected first in the file
    * @param positionIsHint whether to ignore a wrong byte position in an offset without a checksum
+   * @param sync makes entries durable before they are returned, or null if they need not be
    * @throws NoSuchFileException if there is no such file
    */
-  FollowedFile(Path path, FileFormat format, long base, FileOffset start, boolean positionIsHint)
+  FollowedFile(
+      Path path,
+      FileFormat format,
+      long base,
+      FileOffset start,
+      boolean positionIsHint,
+      ReaderSync sync)
       throws IOException {
     this.path = path;
     this.format = format;
@@ -71,7 +79,8 @@ final class FollowedFile implements AutoCloseable {
     this.positionIsHint = positionIsHint;
     this.last = start.sequence();
     this.fileKey = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
-    this.channel = FileChannel.open(path, READ);
+    this.sync = sync;
+    this.channel = sync == null ? FileChannel.open(path, READ) : sync.open(path);
   }
 
   /**
@@ -130,6 +139,9 @@ final class FollowedFile implements AutoCloseable {
       verify(start);
     }
     scanner = format.scanner(path, channel, position, last + 1);
+    if (sync != null) {
+      scanner = new DurableScanner(scanner, channel, sync);
+    }
     return true;
   }
 

@@ -62,6 +62,9 @@ final class LogFollower implements ResumableFileReader {
   private Duration rewriteTimeout = Duration.ZERO;
   private LongSupplier nanoTime = System::nanoTime;
 
+  /** This is null if entries are returned before they are durable. */
+  private ReaderSync sync;
+
   /** Whether the log has matched the offset at least once. */
   private boolean recognized;
 
@@ -87,7 +90,8 @@ final class LogFollower implements ResumableFileReader {
 
   /**
    * Creates a reader that waits for its file, also briefly while that is written again. Without an
-   * offset, it starts at the first entry that has not been trimmed.
+   * offset, it starts at the first entry that has not been trimmed. It returns only durable
+   * entries.
    */
   static LogFollower forConnector(
       Path path, FileFormat format, FileOffset after, LongSupplier nanoTime) {
@@ -97,7 +101,13 @@ final class LogFollower implements ResumableFileReader {
     follower.startsAtEarliest = true;
     follower.rewriteTimeout = REWRITE_TIMEOUT;
     follower.nanoTime = nanoTime;
-    return follower;
+    return follower.syncing(Disk.LOCAL);
+  }
+
+  /** Makes this reader return only durable entries. Call it before the first read. */
+  LogFollower syncing(Disk disk) {
+    sync = new ReaderSync(path, disk);
+    return this;
   }
 
   @Override
@@ -211,7 +221,9 @@ final class LogFollower implements ResumableFileReader {
       try {
         segmented = Files.readAttributes(path, BasicFileAttributes.class).isDirectory();
         file =
-            segmented ? openSegment() : new FollowedFile(path, format, 1, offset, positionIsHint);
+            segmented
+                ? openSegment()
+                : new FollowedFile(path, format, 1, offset, positionIsHint, sync);
         missing = false;
       } catch (NoSuchFileException e) {
         handleMissingFile();
@@ -256,13 +268,13 @@ final class LogFollower implements ResumableFileReader {
         && !Segments.endBefore(path, bases, base).orElse(offset).equals(offset)) {
       throw FollowedFile.anotherLog(path, "has other content now", offset.sequence());
     }
-    return new FollowedFile(Segments.file(path, base), format, base, offset, positionIsHint);
+    return new FollowedFile(Segments.file(path, base), format, base, offset, positionIsHint, sync);
   }
 
   private FollowedFile openEarliest(long base) throws IOException {
     FileOffset start = FileOffset.after(base - 1);
     FollowedFile earliest =
-        new FollowedFile(Segments.file(path, base), format, base, start, positionIsHint);
+        new FollowedFile(Segments.file(path, base), format, base, start, positionIsHint, sync);
     offset = start;
     LOG.warn(
         "{} was trimmed, so it is read from entry {}. A new target must begin as a copy of this directory",

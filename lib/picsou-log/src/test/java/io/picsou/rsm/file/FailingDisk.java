@@ -26,6 +26,8 @@ final class FailingDisk implements Disk {
   /** How many of the next syncs fail. */
   int failingSyncs;
 
+  String syncError = "Input/output error";
+
   /** How many bytes still fit; the write that exceeds them is cut short, the next one fails. */
   long room = Long.MAX_VALUE;
 
@@ -58,7 +60,7 @@ final class FailingDisk implements Disk {
     if (failingSyncs > 0) {
       failingSyncs--;
       dirty.clear();
-      throw new IOException("Input/output error");
+      throw new IOException(syncError);
     }
     byte[] cached = Files.readAllBytes(file);
     byte[] synced = Arrays.copyOf(content, cached.length);
