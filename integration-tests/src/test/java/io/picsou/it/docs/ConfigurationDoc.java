@@ -49,7 +49,8 @@ final class ConfigurationDoc {
 
       `EtcdCdcSourceConnector` does not write a log, so only the last rule applies to it.
 
-      * The etcd and Picsou connectors run all replicas of their cluster. Partition i of the topic is
+      * The etcd and Picsou connectors run all replicas of their cluster, and so do the file and RSM
+        connectors that have `rsm.replicas`. Partition i of the topic is
         replica i's copy of the log. Set a source's `tasks.max` to at least the number of replicas.
       * Every other connector is one replica, with one task and one partition. So is a Picsou connector
         that has a `picsou.replica.id`.

@@ -1,6 +1,7 @@
 package io.picsou.runner;
 
 import io.picsou.connect.config.OwnClass;
+import io.picsou.connect.config.internal.RsmReplicas;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -132,6 +133,12 @@ final class PluginLoader {
     List<String> errors = new ArrayList<>();
     try {
       for (ConfigValue value : plugin.connector().validate(file.settings()).configValues()) {
+        if (value.name().equals(RsmReplicas.SETTING)
+            && value.value() instanceof Integer replicas
+            && replicas > 1) {
+          problem(
+              file, value.name(), "needs Connect workers; write one file for each replica instead");
+        }
         for (String message : value.errorMessages()) {
           problem(file, value.name(), message);
           errors.add(value.name() + ' ' + message);

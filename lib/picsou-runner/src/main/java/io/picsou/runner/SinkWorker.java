@@ -1,5 +1,6 @@
 package io.picsou.runner;
 
+import io.picsou.connect.config.internal.Placement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -45,7 +46,7 @@ final class SinkWorker extends Worker {
       BiConsumer<String, Throwable> onFailure) {
     super(plugin.name(), onFailure);
     this.task = plugin.task();
-    this.taskSettings = plugin.taskSettings();
+    this.taskSettings = Placement.embedded(plugin.taskSettings());
     this.commitNanos = commitInterval.toNanos();
     this.onConfirmed = onConfirmed;
     this.putRetries = new RetryBackoff(plugin.name());

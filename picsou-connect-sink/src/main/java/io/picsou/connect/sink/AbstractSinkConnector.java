@@ -29,7 +29,7 @@ abstract class AbstractSinkConnector extends SinkConnector {
 
   /**
    * @param singleReplicaTask the task class of a connector that acts as a single replica
-   * @param perPartitionTask the task class that accepts any partitions, or null if there is none
+   * @param perPartitionTask the task class that accepts any partitions
    */
   AbstractSinkConnector(
       ConnectorSettings settings,
@@ -42,7 +42,7 @@ abstract class AbstractSinkConnector extends SinkConnector {
 
   /** Returns true if the connector acts as a single replica with these settings. */
   boolean isSingleReplica(AbstractConfig config) {
-    return perPartitionTask == null;
+    return false;
   }
 
   @Override

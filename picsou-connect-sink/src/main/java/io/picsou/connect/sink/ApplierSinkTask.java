@@ -4,6 +4,7 @@ import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.config.internal.FailureCode;
+import io.picsou.connect.config.internal.Placement;
 import io.picsou.connect.sink.internal.apply.FailureThrottle;
 import io.picsou.connect.sink.internal.topic.Gap;
 import io.picsou.connect.sink.internal.topic.GapTimer;
@@ -16,6 +17,7 @@ import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.UnansweredException;
+import io.picsou.rsm.internal.LockedLogException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -25,7 +27,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,6 +83,12 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   /** The target is opened on demand. */
   private volatile Optional<Target> opened = Optional.empty();
 
+  private boolean isEmbedded;
+  private boolean isolatesTargetFailures;
+
+  /** Why this replica has stopped while the others of its task continue, or null. */
+  private String stopReason;
+
   ApplierSinkTask(ConnectorSettings settings) {
     this(settings, System::nanoTime);
   }
@@ -131,6 +141,42 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     return isLookingBack() || (cursor != null && !cursor.snapshots().isEmpty());
   }
 
+  /**
+   * Makes a permanent failure of the target a stall of this replica. If it failed the task, the
+   * partition would move to each other task in turn, and stop all replicas.
+   */
+  final void isolateTargetFailures() {
+    isolatesTargetFailures = true;
+  }
+
+  /** Returns the remedy if a failure may be due to where Connect runs the task, or else null. */
+  String placementRemedy(RsmException failure) {
+    return failure instanceof LockedLogException
+        ? "The task waits for the lock. If a frozen worker holds it, kill that worker."
+        : null;
+  }
+
+  /** Returns what an operator must know although the target accepts entries, or null. */
+  String targetProblem() {
+    return null;
+  }
+
+  /**
+   * Returns whether a worker has assigned the partition at an offset after the start of the log.
+   */
+  final boolean resumesInWorker() {
+    if (isEmbedded || consumer.highest() > 0) {
+      return false;
+    }
+    if (unread.isEmpty()) {
+      return consumer.isIdleAfterStart();
+    }
+    Frame first = unread.get(0).entries();
+    return unread.get(0).record().originalKafkaOffset() > 0
+        && first.first() > 1
+        && !first.isStart();
+  }
+
   /** Called after each batch that the task has processed without a failure. */
   void afterBatch() throws InterruptedException {}
 
@@ -145,6 +191,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   @Override
   public final void start(Map<String, String> props) {
     config = settings.parse(props);
+    isEmbedded = Placement.isEmbedded(props);
     startReading(props, config.getString(RsmSettings.ID));
     prepare(config, decoder.rsm());
   }
@@ -164,8 +211,12 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   @Override
   final void process(Collection<SinkRecord> records) throws InterruptedException {
     context.timeout(POLL_TIMEOUT.toMillis());
+    if (stopReason != null) {
+      stall(stopReason);
+      return;
+    }
+    decode(records);
     try {
-      decode(records);
       advance();
       afterBatch();
       publishProgress();
@@ -180,14 +231,55 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
       context.timeout(WAITING_POLL_TIMEOUT.toMillis());
       onTargetFailure(e);
     } catch (RsmException e) {
-      if (!e.retriable()) {
-        throw TaskErrors.of(e, e.retriable());
-      }
-      onTargetFailure(e);
-      if (throttle.shouldReport(nanoTime.getAsLong())) {
-        throw TaskErrors.of(e, e.retriable());
-      }
+      retryOrFail(e);
+    } catch (RetriableException | ConfigException | IllegalArgumentException e) {
+      throw e; // The worker repeats the call, or the settings are wrong for all replicas.
+    } catch (RuntimeException e) {
+      fail(e);
     }
+  }
+
+  private void retryOrFail(RsmException failure) {
+    String remedy = isEmbedded ? null : placementRemedy(failure);
+    if (remedy != null) {
+      stall(failure.getMessage() + ". " + remedy);
+    } else if (failure.retriable()) {
+      onTargetFailure(failure);
+      if (throttle.shouldReport(nanoTime.getAsLong())) {
+        throw TaskErrors.of(failure, true);
+      }
+    } else {
+      fail(TaskErrors.of(failure, false));
+    }
+  }
+
+  private void fail(RuntimeException failure) {
+    if (!isolatesTargetFailures) {
+      throw failure;
+    }
+    stopReason =
+        "The replica of %s has stopped until you restart the connector's tasks: %s"
+            .formatted(consumer.partition(), failure.getMessage());
+    try {
+      closeDestination();
+    } catch (RuntimeException e) {
+      LOG.debug("The failed target cannot be closed", e);
+    }
+    LOG.error("The target of {} has failed", consumer.partition(), failure);
+    stall(stopReason);
+  }
+
+  /** Reports a stall at once, and repeats its warning every minute. */
+  private void stall(String reason) {
+    taskMetrics.setStallReason(reason);
+    setPaused(stopReason != null || hasWaitingEntries());
+    if (throttle.shouldReport(nanoTime.getAsLong())) {
+      LOG.warn("{}", reason);
+    }
+  }
+
+  private boolean hasWaitingEntries() {
+    return !unread.isEmpty() || log.peek() != null;
   }
 
   /**
@@ -197,7 +289,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   private void onTargetFailure(RsmException failure) {
     taskMetrics.failed(failure.getMessage());
     gapTimer.reset();
-    setPaused(!unread.isEmpty() || log.peek() != null);
+    setPaused(hasWaitingEntries());
   }
 
   private void decode(Collection<SinkRecord> records) {
@@ -281,7 +373,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     if (cursor == null || !cursor.isSearching()) {
       opened.ifPresentOrElse(
           target -> taskMetrics.succeeded(target.applier().applied()), taskMetrics::idle);
-      taskMetrics.setStallReason(dropped.problem());
+      taskMetrics.setStallReason(dropped.problem() == null ? targetProblem() : dropped.problem());
     } else if (cursor.gap().isPresent()) {
       taskMetrics.lacks(cursor.next(), cursor.gap().get().describe());
     } else {

@@ -4,7 +4,9 @@ import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.SettingsGroup;
+import io.picsou.connect.config.internal.RsmReplicas;
 import io.picsou.rsm.file.FileConfig;
+import org.apache.kafka.common.config.AbstractConfig;
 
 /**
  * Writes a log to a file. If the source is a file of the same format, the result is a byte-for-byte
@@ -15,10 +17,16 @@ public final class FileSinkConnector extends AbstractSinkConnector {
       ConnectorSettings.of(
           RecordSettings.sink(),
           RsmSettings.sink(),
+          RsmReplicas.sink(),
           new SettingsGroup("Log file", FileConfig.applierSettings(), FileConfig::checkApplier));
 
   /** Called by the worker. */
   public FileSinkConnector() {
-    super(SETTINGS, FileSinkTask.class, null);
+    super(SETTINGS, FileSinkTask.class, FileSinkTasks.class);
+  }
+
+  @Override
+  boolean isSingleReplica(AbstractConfig config) {
+    return !RsmReplicas.isSet(config);
   }
 }

@@ -1,23 +1,47 @@
 package io.picsou.connect.sink;
 
+import io.picsou.connect.config.internal.Placement;
+import io.picsou.connect.sink.internal.apply.MisplacedCopy;
 import io.picsou.rsm.EntryApplier;
+import io.picsou.rsm.RsmException;
 import io.picsou.rsm.file.FileConfig;
+import java.nio.file.FileSystemException;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /** Appends to a log or a text file. */
 public final class FileSinkTask extends ApplierSinkTask {
+  private MisplacedCopy misplaced;
+
   /** Called by the worker. */
   public FileSinkTask() {
     super(FileSinkConnector.SETTINGS);
   }
 
   @Override
+  void prepare(AbstractConfig config, String rsm) {
+    misplaced = new MisplacedCopy(new FileConfig(config).path());
+  }
+
+  @Override
   EntryApplier open(AbstractConfig config, String rsm) {
+    misplaced.check(resumesInWorker());
     return new FileConfig(config).openApplier();
   }
 
   @Override
   boolean comparesRepeats() {
     return true;
+  }
+
+  @Override
+  String placementRemedy(RsmException failure) {
+    return failure.retriable() && failure.getCause() instanceof FileSystemException
+        ? "Its directory must exist and be writable. " + Placement.RULE
+        : super.placementRemedy(failure);
+  }
+
+  @Override
+  String targetProblem() {
+    return misplaced.problem();
   }
 }

@@ -4,7 +4,9 @@ import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.OwnClass;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.RsmSettings;
+import io.picsou.connect.config.internal.RsmReplicas;
 import io.picsou.rsm.EntryApplierFactory;
+import org.apache.kafka.common.config.AbstractConfig;
 
 /**
  * Applies a log to any replicated state machine, with an applier class that the user provides. See
@@ -15,10 +17,16 @@ public final class RsmSinkConnector extends AbstractSinkConnector {
       new OwnClass<>(OwnClass.APPLIER, EntryApplierFactory.class, "applies the entries");
 
   static final ConnectorSettings SETTINGS =
-      ConnectorSettings.of(RecordSettings.sink(), RsmSettings.sink(), APPLIER.group());
+      ConnectorSettings.of(
+          RecordSettings.sink(), RsmSettings.sink(), RsmReplicas.sink(), APPLIER.group());
 
   /** Called by the worker. */
   public RsmSinkConnector() {
-    super(SETTINGS, RsmSinkTask.class, null);
+    super(SETTINGS, RsmSinkTask.class, RsmSinkTasks.class);
+  }
+
+  @Override
+  boolean isSingleReplica(AbstractConfig config) {
+    return !RsmReplicas.isSet(config);
   }
 }

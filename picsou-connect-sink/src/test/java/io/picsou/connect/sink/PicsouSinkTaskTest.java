@@ -100,7 +100,9 @@ class PicsouSinkTaskTest {
     worker.append(1, 20);
     worker.appendStray();
     worker.append(21, 40);
-    assertThatThrownBy(worker::round).hasMessageContaining("errors.tolerance=all");
+    assertThatThrownBy(worker::round)
+        .hasMessageContainingAll("ordinary topics", "MirrorMaker 2")
+        .hasMessageNotContaining("errors.tolerance");
 
     Map<String, String> tolerant = new HashMap<>(SETTINGS);
     tolerant.put("errors.tolerance", "all");

@@ -50,6 +50,24 @@ class RsmSinkTaskTest {
   }
 
   @Test
+  void aReplicaGetsItsNumberInTheSettingsOfItsApplier() {
+    assertThat(directory.resolve("member-0").toFile().mkdir()).isTrue();
+    Map<String, String> settings = settings(Files.class.getName());
+    settings.put("rsm.replicas", "3");
+    settings.put("applier.directory", directory + "/member-{replica}");
+    FakeWorker worker = new FakeWorker();
+    worker.append(1, 20);
+    RsmSinkTasks task = new RsmSinkTasks();
+    worker.run(task, settings);
+    worker.round();
+    task.stop();
+
+    try (FileApplier log = FileApplier.open(directory.resolve("member-0/a.log"))) {
+      assertThat(log.applied()).isEqualTo(20);
+    }
+  }
+
+  @Test
   void refusesAClassThatAppliesNothing() {
     assertThat(new RsmSinkConnector().validate(settings("java.lang.String")).configValues())
         .filteredOn(value -> !value.errorMessages().isEmpty())

@@ -3,6 +3,7 @@ package io.picsou.connect.source;
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.config.ReplicaTasks;
+import io.picsou.connect.config.internal.RsmReplicas;
 import io.picsou.connect.source.internal.records.OffsetValidator;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,7 @@ abstract class AbstractSourceConnector extends SourceConnector {
 
   /** Returns the number of replicas, and so of tasks. */
   int replicas(AbstractConfig config) {
-    return 1;
+    return RsmReplicas.count(config);
   }
 
   @Override

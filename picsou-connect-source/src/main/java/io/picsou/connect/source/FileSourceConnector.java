@@ -4,6 +4,7 @@ import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.SettingsGroup;
+import io.picsou.connect.config.internal.RsmReplicas;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.file.FileConfig;
 import java.util.Set;
@@ -23,6 +24,7 @@ public final class FileSourceConnector extends AbstractSourceConnector {
       ConnectorSettings.of(
           RecordSettings.source(),
           RsmSettings.source(),
+          RsmReplicas.source(),
           new SettingsGroup("Log file", FileConfig.readerSettings()));
 
   /** Called by the worker. */

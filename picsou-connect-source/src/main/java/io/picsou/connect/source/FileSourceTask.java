@@ -1,5 +1,6 @@
 package io.picsou.connect.source;
 
+import io.picsou.connect.config.internal.Placement;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.file.FileConfig;
@@ -17,6 +18,8 @@ import org.apache.kafka.common.config.AbstractConfig;
 public final class FileSourceTask extends LogSourceTask {
   /** The metric for the number of bytes in the file that have not been read yet. */
   private record Unread(long lagBytes) {}
+
+  private static final int TRICKLE_BYTES = 128 << 10;
 
   private ResumableFileReader file;
 
@@ -45,7 +48,23 @@ public final class FileSourceTask extends LogSourceTask {
             && !offset.containsKey(FileSourceConnector.CHECKSUM)
             && !config.originals().containsKey(FileConfig.FORMAT);
     file = new FileConfig(config).openReader(after);
-    return file;
+    return new RetryingReader(() -> file);
+  }
+
+  @Override
+  String outageRemedy() {
+    return "Check file.path. " + Placement.RULE;
+  }
+
+  @Override
+  boolean readsMayBlock() {
+    return true;
+  }
+
+  /** A trickle of entries waits in the file, so that it costs one fsync per poll. */
+  @Override
+  boolean isCaughtUp() {
+    return file.unreadBytes() < Math.min(TRICKLE_BYTES, maxBytes / 32);
   }
 
   @Override

@@ -4,6 +4,8 @@ import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.ReplicaTasks;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.TaskErrors;
+import io.picsou.connect.config.internal.RsmReplicas;
+import io.picsou.connect.source.internal.monitor.OutageMonitor;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.connect.source.internal.records.OffsetLink;
 import io.picsou.core.entry.Frame;
@@ -38,6 +40,9 @@ abstract class LogSourceTask extends ReplicaSourceTask {
   private MetricRegistration registration = MetricRegistration.NONE;
   private volatile long lastRead;
   private volatile long successNanos = System.nanoTime();
+
+  /** This is null outside a worker, and without an {@link #outageRemedy}. */
+  private volatile OutageMonitor outages;
 
   /** The sequence of the last entry that became a record. */
   private long last;
@@ -81,6 +86,11 @@ abstract class LogSourceTask extends ReplicaSourceTask {
     return remainder == null && isCaughtUp();
   }
 
+  /** Returns what to do if the log cannot be read, or null if the reader reports that itself. */
+  String outageRemedy() {
+    return null;
+  }
+
   /** Returns additional metrics of this kind of source. Any thread may call the suppliers. */
   List<Supplier<? extends Record>> metrics() {
     return List.of();
@@ -96,9 +106,9 @@ abstract class LogSourceTask extends ReplicaSourceTask {
 
   @Override
   public final void start(Map<String, String> props) {
-    AbstractConfig config = settings.parse(props);
-    String rsm = config.getString(RsmSettings.ID);
     replica = ReplicaTasks.replica(props);
+    AbstractConfig config = settings.parse(RsmReplicas.resolve(props, replica));
+    String rsm = config.getString(RsmSettings.ID);
     Map<String, Object> stored = offsets.stored(context, rsm, replica);
     OffsetLink link = OffsetLink.of(config);
     Map<String, Object> offset = link.resumeFrom(stored);
@@ -112,6 +122,9 @@ abstract class LogSourceTask extends ReplicaSourceTask {
       onNewLink(link.link().baseRevision());
     }
     startWriting(config, props, rsm, replica);
+    if (isInWorker() && outageRemedy() != null) {
+      outages = new OutageMonitor(context, props, replica, outageRemedy());
+    }
     lastRead = last;
     List<Supplier<? extends Record>> all = new ArrayList<>(metrics());
     all.add(0, () -> new Source(lastRead, (System.nanoTime() - successNanos) / 1e9));
@@ -160,12 +173,20 @@ abstract class LogSourceTask extends ReplicaSourceTask {
         onRead(frame);
         lastRead = frame.last();
       }
-      if (frame != null || current.outage() == null) {
-        successNanos = System.nanoTime();
-      }
+      afterRead(frame == null ? current.outage() : null);
       return frame;
     } catch (RsmException e) {
+      afterRead(String.valueOf(e.getMessage()));
       throw TaskErrors.of(e, e.retriable());
+    }
+  }
+
+  private void afterRead(String outage) {
+    if (outage == null) {
+      successNanos = System.nanoTime();
+    }
+    if (outages != null) {
+      outages.update(outage, nanoTime());
     }
   }
 
@@ -175,6 +196,9 @@ abstract class LogSourceTask extends ReplicaSourceTask {
     reader = null;
     super.stop();
     registration.close();
+    if (outages != null) {
+      outages.close();
+    }
     if (current != null) {
       current.close();
     }

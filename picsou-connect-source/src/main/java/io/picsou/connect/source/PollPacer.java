@@ -4,13 +4,13 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * Limits the rate of a source task's batches, by telling a poll how long to collect records. Not
- * thread-safe.
+ * Limits the rate of a source task's batches, by telling a poll how long to collect records.
+ * Thread-safe.
  */
 final class PollPacer {
   private final Duration minInterval;
   private final LongSupplier nanoTime;
-  private long dueNanos;
+  private volatile long dueNanos;
 
   PollPacer(Duration minInterval, LongSupplier nanoTime) {
     this.minInterval = minInterval;

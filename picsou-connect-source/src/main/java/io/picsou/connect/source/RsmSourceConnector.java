@@ -4,6 +4,7 @@ import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.OwnClass;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.RsmSettings;
+import io.picsou.connect.config.internal.RsmReplicas;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.LogReaderFactory;
 
@@ -19,7 +20,8 @@ public final class RsmSourceConnector extends AbstractSourceConnector {
   static final OffsetFormat OFFSETS = OffsetFormat.withAnyFields(value -> value instanceof String);
 
   static final ConnectorSettings SETTINGS =
-      ConnectorSettings.of(RecordSettings.source(), RsmSettings.source(), READER.group());
+      ConnectorSettings.of(
+          RecordSettings.source(), RsmSettings.source(), RsmReplicas.source(), READER.group());
 
   /** Called by the worker. */
   public RsmSourceConnector() {

@@ -17,4 +17,14 @@ public final class RsmSourceTask extends FactorySourceTask {
   Map<String, String> settings(AbstractConfig config) {
     return RsmSourceConnector.READER.settings(config);
   }
+
+  @Override
+  String outageRemedy() {
+    return "Check the reader's settings, and that every worker can reach the log.";
+  }
+
+  @Override
+  boolean readsMayBlock() {
+    return true;
+  }
 }

@@ -7,8 +7,11 @@ import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.RsmException;
+import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Map;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
@@ -21,6 +24,7 @@ class LogSourceTaskTest {
   private RsmException failure;
   private int readsBeforeFailure;
   private int closed;
+  private long nowNanos;
   private boolean caughtUp;
   private long first = 1;
 
@@ -85,6 +89,25 @@ class LogSourceTaskTest {
     assertThat(task.maySleep()).isTrue();
   }
 
+  @Test
+  void aLastingOutageIsAStallUntilAReadSucceeds() throws Exception {
+    MBeanServer server = ManagementFactory.getPlatformMBeanServer();
+    ObjectName stall = new ObjectName("io.picsou:type=stall,connector=\"n\",partition=0");
+    LogSourceTask task = afterAPoll();
+    failure = new RsmException("no log", true, null);
+    assertThatThrownBy(task::poll).hasMessage("no log");
+    assertThat(server.isRegistered(stall)).isFalse();
+
+    nowNanos += Duration.ofSeconds(5).toNanos();
+    assertThatThrownBy(task::poll).hasMessage("no log");
+    assertThat(server.getAttribute(stall, "Reason")).isEqualTo("no log. Move it.");
+
+    failure = null;
+    assertThat(task.poll()).isNotEmpty();
+    assertThat(server.isRegistered(stall)).isFalse();
+    task.stop();
+  }
+
   private LogSourceTask afterAPoll() throws InterruptedException {
     LogSourceTask task = new Fake();
     task.initialize(new FakeWorkerContext(Map.of(), new StoredOffsets().offsetStorageReader()));
@@ -140,7 +163,12 @@ class LogSourceTaskTest {
 
     @Override
     long nanoTime() {
-      return 0;
+      return nowNanos;
+    }
+
+    @Override
+    String outageRemedy() {
+      return "Move it.";
     }
 
     @Override

@@ -14,12 +14,15 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
+import org.apache.kafka.connect.runtime.FakeWorkerContext;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /** Tests the source with a reader class that the user provides. */
 class RsmSourceTaskTest {
@@ -142,5 +145,92 @@ class RsmSourceTaskTest {
 
     assertThatThrownBy(task::poll).isInstanceOf(RetriableException.class);
     assertThat(task.poll()).hasSize(1);
+  }
+
+  @Test
+  void eachReplicaHasItsOwnSettingsPartitionAndOffset() throws Exception {
+    RsmSourceConnector connector = new RsmSourceConnector();
+    connector.start(settings("rsm.replicas", "4", "tasks.max", "6", "reader.word", "m{replica}"));
+    assertThat(connector.taskConfigs(6)).hasSize(4);
+    task.initialize(new StoredOffsets().with("a/2", Map.of("seq", 7L)));
+    task.start(connector.taskConfigs(6).get(2));
+
+    SourceRecord record = task.poll().get(0);
+
+    assertThat((byte[]) record.value()).asString().startsWith("m2");
+    assertThat(record.kafkaPartition()).isEqualTo(2);
+    assertThat(record.sourceOffset().get("seq")).isEqualTo(8L);
+  }
+
+  @Test
+  void thePlaceholderIsPlainTextWithoutTheSetting() throws Exception {
+    SourceRecord record = poll(new StoredOffsets(), "reader.word", "m{replica}").get(0);
+
+    assertThat((byte[]) record.value()).asString().startsWith("m{replica}");
+  }
+
+  @Test
+  void replicasNeedTasksAndPartitions() {
+    assertThat(errors(settings("rsm.replicas", ""))).isEmpty();
+    assertThat(errors(settings("rsm.replicas", "0")))
+        .singleElement()
+        .asString()
+        .contains("at least 1");
+    assertThat(errors(settings("rsm.replicas", "3")))
+        .singleElement()
+        .asString()
+        .contains("tasks.max=3");
+    assertThat(
+            errors(
+                settings(
+                    "rsm.replicas",
+                    "3",
+                    "tasks.max",
+                    "3",
+                    "topic.creation.default.partitions",
+                    "2")))
+        .singleElement()
+        .asString()
+        .contains("partitions=3");
+  }
+
+  /** Ignores the timeout of a read, and waits until the test allows another entry. */
+  public static final class Blocking implements LogReaderFactory {
+    private static final Semaphore entries = new Semaphore(0);
+
+    @Override
+    public CommittedLogReader open(Map<String, String> settings, LogPosition after) {
+      CommittedLogReader words = new Words().open(settings, after);
+      return new CommittedLogReader() {
+        @Override
+        public Frame read(int maxBytes, Duration timeout) throws InterruptedException {
+          entries.acquire();
+          return words.read(maxBytes, timeout);
+        }
+
+        @Override
+        public void close() {
+          entries.release();
+        }
+      };
+    }
+  }
+
+  @Test
+  @Timeout(30)
+  void aBlockedReadDoesNotHoldBackEarlierEntries() throws Exception {
+    task.initialize(new FakeWorkerContext(Map.of(), new StoredOffsets()));
+    task.start(settings("name", "blocked", "reader.class", Blocking.class.getName()));
+
+    for (long sequence = 1; sequence <= 3; sequence++) {
+      Blocking.entries.release();
+      List<SourceRecord> batch = null;
+      while (batch == null) {
+        batch = task.poll();
+      }
+      assertThat(batch).hasSize(1);
+      assertThat(batch.get(0).sourceOffset().get("seq")).isEqualTo(sequence);
+    }
+    task.stop();
   }
 }

@@ -3,6 +3,7 @@ package io.picsou.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import io.picsou.rsm.file.FileApplier;
 import io.picsou.runner.ConnectorProgress;
 import io.picsou.runner.ConnectorState;
 import io.picsou.runner.FakeConnectors;
@@ -165,6 +166,40 @@ class RunCommandTest {
     assertThat(run(source, sink(), "--until-idle=0.1", "--give-up=3")).isEqualTo(1);
     assertThat(err.toString())
         .contains("absent cannot read its log: log " + log + " does not exist yet");
+  }
+
+  private Path fileSink(String path, String setting) throws IOException {
+    return file(
+        "copy.properties",
+        "name=copy",
+        "connector.class=io.picsou.connect.sink.FileSinkConnector",
+        "topics=t",
+        "file.path=" + directory.resolve(path),
+        setting);
+  }
+
+  @Test
+  void aSecondWriterOfALogIsRefused() throws IOException {
+    Path source =
+        file(
+            "file.properties",
+            "name=lines",
+            "connector.class=io.picsou.connect.source.FileSourceConnector",
+            "topic=t",
+            "rsm.id=a",
+            "file.format=lines",
+            "file.path=" + file("a.txt", "one line"));
+    try (FileApplier first = FileApplier.open(directory.resolve("b.log"))) {
+      assertThat(run(source, fileSink("b.log", ""), "--until-failure")).isEqualTo(1);
+      assertThat(first.applied()).isZero();
+    }
+    assertThat(err.toString()).contains("b.log is being written by");
+  }
+
+  @Test
+  void severalReplicasInOneConnectorAreRefused() throws IOException {
+    assertThat(run(source(), fileSink("b-{replica}.log", "rsm.replicas=3"))).isEqualTo(2);
+    assertThat(err.toString()).contains("rsm.replicas: needs Connect workers");
   }
 
   @Test

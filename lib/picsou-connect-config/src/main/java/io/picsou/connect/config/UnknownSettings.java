@@ -40,6 +40,7 @@ final class UnknownSettings {
           "tasks.max",
           "tasks.max.enforce",
           "task.class",
+          "task.embedded",
           "task.replica",
           "topics",
           "topics.regex",

@@ -37,8 +37,8 @@ public final class FileConfig {
         ConfigDef.NO_DEFAULT_VALUE,
         NonEmptyStringWithoutControlChars.nonEmptyStringWithoutControlChars(),
         Importance.HIGH,
-        "Path of the file, or of a directory of log segments, on a local disk of the worker that"
-            + " runs the task. Its parent directory must exist.");
+        "Path of the file, or of a directory of log segments. Every worker that may run the task"
+            + " must see the same file there. Its parent directory must exist.");
   }
 
   /** Returns the settings that {@link #openReader} needs. */

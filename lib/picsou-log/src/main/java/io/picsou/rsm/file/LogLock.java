@@ -3,7 +3,7 @@ package io.picsou.rsm.file;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import io.picsou.rsm.RsmException;
+import io.picsou.rsm.internal.LockedLogException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
@@ -37,7 +37,7 @@ final class LogLock implements AutoCloseable {
   /**
    * Acquires the lock without waiting.
    *
-   * @throws RsmException if the log has another writer
+   * @throws LockedLogException if the log has another writer
    */
   static LogLock acquire(Path log) throws IOException {
     return hold(
@@ -74,7 +74,7 @@ final class LogLock implements AutoCloseable {
 
   private static LogLock hold(Path lockFile, UnaryOperator<String> refusal) throws IOException {
     if (!HELD.add(lockFile)) {
-      throw RsmException.fatal(refusal.apply("this process"));
+      throw new LockedLogException(refusal.apply("this process"));
     }
     try {
       return new LogLock(lockFile, lock(lockFile, refusal));
@@ -89,12 +89,12 @@ final class LogLock implements AutoCloseable {
     try {
       FileLock lock = channel.tryLock();
       if (lock == null) {
-        throw RsmException.fatal(refusal.apply("another process"));
+        throw new LockedLogException(refusal.apply("another process"));
       }
       return channel;
     } catch (OverlappingFileLockException e) {
       channel.close();
-      throw RsmException.fatal(refusal.apply("this process"));
+      throw new LockedLogException(refusal.apply("this process"));
     } catch (IOException | RuntimeException e) {
       channel.close();
       throw e;

@@ -176,13 +176,18 @@ record Verdict(List<String> problems, List<String> unknown) {
   }
 
   private static String stalled(Bean stall) {
+    Object reason = stall.metrics().getOrDefault("Reason", "its log says why");
+    if (stall.seconds("Seconds") < 1) {
+      return "%s has a problem in partition %s: %s"
+          .formatted(name(stall), stall.tags().get("partition"), reason);
+    }
     return String.format(
         Locale.ROOT,
         "%s has made no progress in partition %s for %.0f s: %s",
         name(stall),
         stall.tags().get("partition"),
         stall.seconds("Seconds"),
-        stall.metrics().getOrDefault("Reason", "its log says why"));
+        reason);
   }
 
   private static String lags(String what, long entries, double seconds) {

@@ -15,6 +15,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTask;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs a separate task for each partition that the worker assigns. Partition i of the topic is
@@ -27,6 +29,8 @@ public abstract class PerPartitionSinkTask extends SinkTask {
    * would thus not be called for up to a minute.
    */
   public static final long UNASSIGNED_POLL_MILLIS = 1_000;
+
+  private static final Logger LOG = LoggerFactory.getLogger(PerPartitionSinkTask.class);
 
   private final Map<TopicPartition, SinkTask> tasks = new ConcurrentHashMap<>();
 
@@ -49,6 +53,16 @@ public abstract class PerPartitionSinkTask extends SinkTask {
   /** The clock that limits how long polls are held. Tests override it. */
   long nanoTime() {
     return System.nanoTime();
+  }
+
+  /** Returns the number of replicas. Further partitions are not read. */
+  protected int replicas() {
+    return Integer.MAX_VALUE;
+  }
+
+  /** Returns a setting of the connector. */
+  protected final String setting(String name) {
+    return settings.get(name);
   }
 
   @Override
@@ -77,6 +91,12 @@ public abstract class PerPartitionSinkTask extends SinkTask {
   @Override
   public final void open(Collection<TopicPartition> partitions) {
     for (TopicPartition partition : partitions) {
+      if (partition.partition() >= replicas()) {
+        LOG.warn(
+            "{} is not read, because the connector has only {} replicas", partition, replicas());
+        context.pause(partition);
+        continue;
+      }
       SinkTask task = newTask(partition.partition());
       task.initialize(timeout.context());
       task.start(settings(settings, partition.partition()));

@@ -155,6 +155,11 @@ public final class PartitionConsumer {
     return idlePosition;
   }
 
+  /** Whether the consumer began after offset 0, and has received no record of any kind since. */
+  public boolean isIdleAfterStart() {
+    return idlePosition > 0 && lastOffset == NONE;
+  }
+
   /**
    * Seeks back from the {@link #idlePosition}, further with each call, because only a record shows
    * its sequence number. A destination that lacks old entries would otherwise go unnoticed until

@@ -102,8 +102,9 @@ public final class RecordDecoder {
           record,
           "has no header "
               + EntryHeaders.SEQUENCE
-              + ": it was not written by a Picsou source connector. Check the setting topics, or"
-              + " set errors.tolerance=all to skip such records");
+              + ": it was not written by a Picsou source connector. Picsou cannot replicate"
+              + " ordinary topics; use MirrorMaker 2 for those. Check the setting topics. If another"
+              + " producer has written to a log's topic, see docs/troubleshooting.md#stray-records");
     }
     long sequence = parseLong(header.value());
     if (sequence < 1) {

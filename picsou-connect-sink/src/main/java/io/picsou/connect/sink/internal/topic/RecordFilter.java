@@ -113,7 +113,9 @@ public final class RecordFilter {
       reporter.report(stray, new DataException(what));
     }
     if (lastReportedOffset < 0) {
-      LOG.warn("{}. More of the same are not logged here", what);
+      LOG.warn(
+          "{}. More of the same are not logged here. Picsou cannot replicate ordinary topics",
+          what);
     }
     lastReportedOffset = stray.kafkaOffset();
   }

@@ -98,7 +98,7 @@ final class Sandbox {
       lines.add("KAFKA_" + name + "=" + site.broker.bootstrap());
       lines.add("CONNECT_" + name + "=" + site.workers.urls().get(0));
     }
-    // Free ports for the links that the tutorial registers with curl.
+    // Free ports for links that the user registers with curl.
     lines.add("RECEIVERS=" + Site.receiverPorts());
     lines.add("FILE_RECEIVER=127.0.0.1:" + LocalPorts.next());
     try (InputStream rest = Sandbox.class.getResourceAsStream("env.sh")) {
