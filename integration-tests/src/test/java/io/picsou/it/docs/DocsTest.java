@@ -101,6 +101,8 @@ class DocsTest {
         "docs/monitoring.md",
         "docs/own-state-machine.md#raft-groups",
         "docs/protocol.md",
+        "docs/quick-start.md#where-the-files-must-be",
+        "docs/troubleshooting.md#stray-records",
         "docs/restores.md#a-restored-or-wiped-standby"
       })
   void releasedPathsStay(String path) throws IOException {
@@ -146,6 +148,14 @@ class DocsTest {
 
     assertThat(block.find()).as("the manual recommends worker settings").isTrue();
     assertThat(settings).containsAll(block.group(1).lines().toList());
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"file/1-reader", "etcd/1-reader", "etcd/4-writer"})
+  void theQuickStartShowsTheShippedFiles(String name) throws IOException {
+    String file = Files.readString(ROOT.resolve("examples/quick-start/" + name + ".json"));
+
+    assertThat(ROOT.resolve("docs/quick-start.md")).content().contains("```json\n" + file + "```");
   }
 
   @Test

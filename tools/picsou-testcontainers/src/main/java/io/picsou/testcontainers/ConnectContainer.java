@@ -12,8 +12,8 @@ import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.MountableFile;
 
 /**
- * A distributed Kafka Connect worker with plugins, and the only member of its group. It needs a
- * {@link #broker} in the same network.
+ * A distributed Kafka Connect worker with plugins, and by default the only member of its group. It
+ * needs a {@link #broker} in the same network.
  */
 public final class ConnectContainer extends RestartableContainer<ConnectContainer> {
   /** The default image for workers and brokers. */
@@ -26,6 +26,9 @@ public final class ConnectContainer extends RestartableContainer<ConnectContaine
   /** The JVM and gRPC must not cache DNS answers, because a restart can change an IP address. */
   private static final String WORKER_OPTIONS =
       "-Xmx512m -Dsun.net.inetaddr.ttl=0 -Dnetworkaddress.cache.ttl=0";
+
+  private final StringBuilder settings =
+      new StringBuilder(Examples.read("compose/worker.properties"));
 
   /**
    * Describes a worker, which other containers in the network reach as {@code worker-NAME}.
@@ -43,6 +46,21 @@ public final class ConnectContainer extends RestartableContainer<ConnectContaine
     withCommand("/picsou/worker.sh", name);
     withExposedPorts(PORT);
     waitingFor(Wait.forHttp("/connectors").forPort(PORT).withStartupTimeout(START_TIMEOUT));
+  }
+
+  /** Overrides a worker setting. The value has the syntax of a properties file. */
+  public ConnectContainer withSetting(String key, String value) {
+    // The last value of a key wins, and so does the last copy of a file.
+    settings.append(key).append('=').append(value).append('\n');
+    return withCopyToContainer(Transferable.of(settings.toString()), "/picsou/worker.properties");
+  }
+
+  /** Makes the worker a member of the Connect cluster of all workers with this group name. */
+  public ConnectContainer withGroup(String group) {
+    for (String store : List.of("config", "offset", "status")) {
+      withSetting(store + ".storage.topic", group + "-" + store);
+    }
+    return withSetting("group.id", group);
   }
 
   private void addPlugin(Path plugin) {

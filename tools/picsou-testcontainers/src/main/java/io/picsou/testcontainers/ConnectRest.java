@@ -68,6 +68,19 @@ public final class ConnectRest {
     successful(tryPut(name, config));
   }
 
+  /**
+   * Creates a connector, and returns its name.
+   *
+   * @param definition JSON with the fields {@code name} and {@code config}
+   */
+  public String create(String definition) {
+    HttpRequest.Builder request =
+        request("/connectors")
+            .header("Content-Type", "application/json")
+            .POST(BodyPublishers.ofString(definition));
+    return parse(successful(change(request))).path("name").asText();
+  }
+
   /** Submits a configuration that the worker must reject, and returns the worker's reason. */
   public String refusal(String name, Map<String, String> config) {
     HttpResponse<String> response = tryPut(name, config);
@@ -89,7 +102,11 @@ public final class ConnectRest {
   private HttpResponse<String> change(HttpRequest.Builder request) {
     return await()
         .atMost(RETRY_TIMEOUT)
-        .until(() -> send(request), answer -> answer.statusCode() != CONFLICT);
+        .until(() -> send(request), answer -> !isRebalancing(answer));
+  }
+
+  private static boolean isRebalancing(HttpResponse<String> answer) {
+    return answer.statusCode() == CONFLICT && !answer.body().contains("already exists");
   }
 
   /** Deletes a connector, and waits until the worker has stopped its tasks. */

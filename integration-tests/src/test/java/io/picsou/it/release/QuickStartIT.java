@@ -1,0 +1,112 @@
+package io.picsou.it.release;
+
+import static io.picsou.it.release.Terminal.blocks;
+import static io.picsou.it.release.Terminal.quote;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.picsou.it.fixtures.KafkaJvm;
+import io.picsou.it.fixtures.KafkaProcess;
+import io.picsou.it.fixtures.TestFiles;
+import io.picsou.local.LocalPorts;
+import io.picsou.rsm.etcd.EtcdCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Runs the commands of docs/quick-start.md, with only its addresses and its directory changed. */
+@Tag("slow")
+class QuickStartIT {
+  private static final Path WORK = TestFiles.workDirectory(QuickStartIT.class);
+  private static final Path ROOT = TestFiles.examples().getParent();
+
+  private final Map<String, String> replacements = new HashMap<>();
+
+  @ParameterizedTest
+  @ValueSource(strings = {"oldest", "newest"})
+  void theCommandsPrintWhatThePageShows(String release) throws IOException {
+    Path work = Files.createDirectory(WORK.resolve(release));
+    Path libs = release.equals("oldest") ? TestFiles.kafkaLibs() : TestFiles.newestKafkaLibs();
+    try (KafkaProcess kafka =
+            KafkaProcess.start(work.resolve("broker"), new KafkaJvm(libs, List.of()));
+        EtcdCluster a = EtcdCluster.start(Files.createDirectory(work.resolve("a")), 3);
+        EtcdCluster b = EtcdCluster.start(Files.createDirectory(work.resolve("b")), 3)) {
+      replacements.put("/tmp/picsou", "./files");
+      replacements.put("localhost:9092", kafka.bootstrap());
+      for (int member = 0; member < 3; member++) {
+        replacements.put("a" + member + ":2379", a.endpoint(member));
+        replacements.put("b" + member + ":2379", b.endpoint(member));
+      }
+      useFreePorts();
+      Path home = work.resolve("release");
+      copyReleaseFiles(home);
+      String page = adapt(Files.readString(ROOT.resolve("docs/quick-start.md")));
+      String script =
+          "KAFKA_HOME=%s%n%swait"
+              .formatted(quote(installKafka(work, libs)), String.join("", blocks(page, "sh")));
+
+      try (Terminal terminal = new Terminal(home, "terminal", script)) {
+        assertThat(terminal.awaitExit(0)).contains(blocks(page, "text")).contains("\nhello\n");
+      }
+    }
+  }
+
+  private void useFreePorts() {
+    for (String port : List.of("8083", "8084")) {
+      replacements.put(port, Integer.toString(LocalPorts.next()));
+    }
+    for (String range : List.of("7100-7109", "7110-7119")) {
+      int first = LocalPorts.range(10);
+      replacements.put(range, first + "-" + (first + 9));
+    }
+  }
+
+  /** Replaces in one pass, because a free port may contain the digits of another. */
+  private String adapt(String text) {
+    String any =
+        replacements.keySet().stream().map(Pattern::quote).collect(Collectors.joining("|"));
+    return Pattern.compile(any)
+        .matcher(text)
+        .replaceAll(match -> Matcher.quoteReplacement(replacements.get(match.group())));
+  }
+
+  private void copyReleaseFiles(Path home) throws IOException {
+    Path plugins = Files.createDirectories(home.resolve("plugins"));
+    for (Path archive : List.of(TestFiles.sourceArchive(), TestFiles.sinkArchive())) {
+      Files.copy(archive, plugins.resolve(archive.getFileName()));
+    }
+    try (Stream<Path> examples = Files.walk(TestFiles.examples().resolve("quick-start"))) {
+      for (Path example : examples.filter(Files::isRegularFile).toList()) {
+        Path copy = home.resolve(ROOT.relativize(example));
+        Files.createDirectories(copy.getParent());
+        Files.writeString(copy, adapt(Files.readString(example)));
+      }
+    }
+  }
+
+  /** Maven provides Kafka's jars, but not the script that starts a worker. */
+  private static Path installKafka(Path work, Path libs) throws IOException {
+    Path script =
+        Files.createDirectories(work.resolve("kafka/bin")).resolve("connect-distributed.sh");
+    Files.writeString(
+        script,
+        """
+        #!/bin/sh
+        exec %s -Xmx512m -XX:TieredStopAtLevel=1 -cp %s org.apache.kafka.connect.cli.ConnectDistributed "$@"
+        """
+            .formatted(
+                quote(Path.of(System.getProperty("java.home"), "bin", "java")),
+                quote(libs.resolve("*"))));
+    assertThat(script.toFile().setExecutable(true)).isTrue();
+    return work.resolve("kafka");
+  }
+}
