@@ -11,6 +11,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 /** Appends to a log or a text file. */
 public final class FileSinkTask extends ApplierSinkTask {
   private MisplacedCopy misplaced;
+  private boolean hasRequestedCommit;
 
   /** Called by the worker. */
   public FileSinkTask() {
@@ -31,6 +32,18 @@ public final class FileSinkTask extends ApplierSinkTask {
   @Override
   boolean comparesRepeats() {
     return true;
+  }
+
+  /**
+   * Commits the first entries at once, because only an offset shows a later task that a copy
+   * exists.
+   */
+  @Override
+  void afterBatch() {
+    if (!hasRequestedCommit && durable().orElse(0) > 0) {
+      hasRequestedCommit = true;
+      context.requestCommit();
+    }
   }
 
   @Override

@@ -189,4 +189,15 @@ class FilePlacementTest {
     assertThat(entries("b")).isEqualTo(10);
     assertThat(stall()).isNull();
   }
+
+  @Test
+  void commitsItsFirstEntriesAtOnce() throws Exception {
+    worker.topic.clear();
+    run("b");
+    worker.commitRequested = false;
+    worker.append(1, 1);
+    worker.round();
+
+    assertThat(worker.commitRequested).isTrue();
+  }
 }

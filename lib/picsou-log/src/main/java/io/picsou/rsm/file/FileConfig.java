@@ -82,7 +82,7 @@ public final class FileConfig {
    * Without an offset, it starts at the first entry that has not been trimmed.
    */
   public ResumableFileReader openReader(FileOffset after) {
-    return LogFollower.forConnector(path(), format(), after, System::nanoTime);
+    return LogFollower.forConnector(path(), format(), after, Disk.LOCAL, System::nanoTime);
   }
 
   /** Opens the file for writing, and creates it if necessary. */

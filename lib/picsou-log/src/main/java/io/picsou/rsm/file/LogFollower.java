@@ -94,14 +94,14 @@ final class LogFollower implements ResumableFileReader {
    * entries.
    */
   static LogFollower forConnector(
-      Path path, FileFormat format, FileOffset after, LongSupplier nanoTime) {
+      Path path, FileFormat format, FileOffset after, Disk disk, LongSupplier nanoTime) {
     LogFollower follower =
         new LogFollower(
             path, format, after, /* waitsIfMissing= */ true, /* positionIsHint= */ false);
     follower.startsAtEarliest = true;
     follower.rewriteTimeout = REWRITE_TIMEOUT;
     follower.nanoTime = nanoTime;
-    return follower.syncing(Disk.LOCAL);
+    return follower.syncing(disk);
   }
 
   /** Makes this reader return only durable entries. Call it before the first read. */

@@ -32,7 +32,7 @@ class DurableReadTest {
   }
 
   private LogFollower reader(FileFormat format) {
-    return LogFollower.forConnector(log, format, FileOffset.after(0), () -> 0).syncing(disk);
+    return LogFollower.forConnector(log, format, FileOffset.after(0), disk, () -> 0);
   }
 
   private void append(String text) {

@@ -133,7 +133,7 @@ class ReplacedLogTest {
     Path log = write("log", format, 0, "one");
     AtomicLong now = new AtomicLong();
     try (LogFollower running =
-        LogFollower.forConnector(log, format, FileOffset.after(0), now::get)) {
+        LogFollower.forConnector(log, format, FileOffset.after(0), Disk.LOCAL, now::get)) {
       Logs.readAll(running, 1000);
       Files.move(write("new", format, 0, "one", "two"), log, StandardCopyOption.ATOMIC_MOVE);
       assertThat(Logs.readAll(running, 1000)).map(Entry::sequence).containsExactly(2L);
