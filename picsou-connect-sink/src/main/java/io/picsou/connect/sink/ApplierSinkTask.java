@@ -27,7 +27,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -232,8 +231,8 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
       onTargetFailure(e);
     } catch (RsmException e) {
       retryOrFail(e);
-    } catch (RetriableException | ConfigException | IllegalArgumentException e) {
-      throw e; // The worker repeats the call, or the settings are wrong for all replicas.
+    } catch (RetriableException e) {
+      throw e; // The worker repeats the call.
     } catch (RuntimeException e) {
       fail(e);
     }

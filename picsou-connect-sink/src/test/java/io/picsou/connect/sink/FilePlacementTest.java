@@ -181,6 +181,17 @@ class FilePlacementTest {
   }
 
   @Test
+  void reportsANewCopyInAnEmptyDirectory() throws Exception {
+    Files.createDirectory(directory.resolve("first"));
+    Files.createDirectory(directory.resolve("second"));
+    run("first");
+    run("second");
+    assertThat(stall()).contains("second.misplaced");
+    run("first");
+    assertThat(stall()).isNull();
+  }
+
+  @Test
   void aDeletedCopyIsNotMisplaced() throws Exception {
     run("b");
     Files.delete(directory.resolve("b"));

@@ -68,6 +68,20 @@ class RsmSinkTaskTest {
   }
 
   @Test
+  void anyExceptionOfAnApplierStopsOnlyItsReplica() {
+    Map<String, String> settings = settings(Files.class.getName());
+    settings.put("rsm.replicas", "3");
+    settings.put("applier.directory", "an illegal\0path");
+    FakeWorker worker = new FakeWorker();
+    worker.append(1, 20);
+    RsmSinkTasks task = new RsmSinkTasks();
+    worker.run(task, settings);
+    worker.rounds(2);
+    assertThat(worker.paused).isTrue();
+    task.stop();
+  }
+
+  @Test
   void refusesAClassThatAppliesNothing() {
     assertThat(new RsmSinkConnector().validate(settings("java.lang.String")).configValues())
         .filteredOn(value -> !value.errorMessages().isEmpty())

@@ -21,8 +21,14 @@ final class ReaderSync {
 
   /** The errors of a file system without fsync. Java reports only their text. */
   private static final Pattern UNSUPPORTED =
-      Pattern.compile(
-          "Invalid argument|Read-only file system|Bad file descriptor|[Nn]ot (supported|implemented)");
+      Pattern.compile("Invalid argument|Bad file descriptor|[Nn]ot (supported|implemented)");
+
+  /**
+   * The errors of a failed disk. ext4 returns the second one after a fault has made it read-only,
+   * but not on a healthy read-only mount.
+   */
+  private static final Pattern DISK_FAULT =
+      Pattern.compile("Input/output error|Read-only file system");
 
   private final Path log;
   private final Disk disk;
@@ -90,7 +96,7 @@ final class ReaderSync {
     String text = String.valueOf(e.getMessage());
     try {
       return UNSUPPORTED.matcher(text).find()
-          || (!text.contains("Input/output error") && Files.getFileStore(log).isReadOnly());
+          || (!DISK_FAULT.matcher(text).find() && Files.getFileStore(log).isReadOnly());
     } catch (IOException unknownMount) {
       return false;
     }

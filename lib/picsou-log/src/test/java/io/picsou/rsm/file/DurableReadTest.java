@@ -88,8 +88,10 @@ class DurableReadTest {
     }
   }
 
-  @Test
-  void aFailedSyncIsFinal() {
+  @ParameterizedTest
+  @ValueSource(strings = {"Input/output error", "Read-only file system"})
+  void aFailedSyncIsFinal(String error) {
+    disk.syncError = error;
     append("first\n");
     disk.failingSyncs = 1;
     try (LogFollower reader = reader(FileFormat.LINES)) {
@@ -101,7 +103,7 @@ class DurableReadTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"Invalid argument", "Read-only file system", "Operation not supported"})
+  @ValueSource(strings = {"Invalid argument", "Operation not supported"})
   void aFileSystemWithoutFsyncIsRead(String error) throws Exception {
     append("first\n");
     disk.failingSyncs = Integer.MAX_VALUE;

@@ -34,7 +34,8 @@ public final class MisplacedCopy {
    * @param resumes whether the sink has committed entries, so that the copy should exist
    */
   public void check(boolean resumes) {
-    if (resumes && Files.notExists(copy)) {
+    // A directory of segments may exist without ever having had a writer, as a mount point does.
+    if (resumes && Files.notExists(Files.isDirectory(copy) ? copy.resolve("writer.lock") : copy)) {
       // A writer never deletes its lock file, so that shows that the copy has been on this disk.
       if (Files.exists(sibling(".lock"))) {
         LOG.warn("{} was moved or deleted, so the task writes it again from the topic", copy);
@@ -52,8 +53,14 @@ public final class MisplacedCopy {
     try {
       Files.write(flag, new byte[0]);
     } catch (IOException e) {
-      // The copy cannot be created either, and the task reports that.
-      LOG.debug("{} cannot be created", flag, e);
+      // Without an existing directory, the copy cannot be created either, and the task reports
+      // that.
+      if (Files.isDirectory(copy)) {
+        LOG.warn(
+            "{} lacks the earlier entries, so the task begins a new copy. {}",
+            copy,
+            Placement.RULE);
+      }
     }
   }
 
@@ -65,7 +72,7 @@ public final class MisplacedCopy {
 
   private String describe() {
     return ("The task has begun a new copy at %s, because this worker lacked the one with the earlier"
-            + " entries. That one no longer grows. %s If the new copy is intended, delete %s.")
+            + " entries. That one no longer grows, or was deleted. %s If the new copy is intended, delete %s.")
         .formatted(copy, Placement.RULE, flag);
   }
 }
