@@ -3,6 +3,7 @@ package io.picsou.rsm.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.etcd.jetcd.api.PutRequest;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import io.picsou.rsm.etcd.internal.read.EtcdOffset;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Tag;
@@ -25,8 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("ci")
 class SlowSourceIT {
-  private static final Duration FSYNC = Duration.ofMillis(50);
-  private static final int FRAMES = 10;
+  private static final Duration FSYNC = Duration.ofMillis(20);
+  private static final int FRAMES = 20;
 
   @TempDir private Path directory;
 
@@ -39,35 +41,34 @@ class SlowSourceIT {
             EtcdLogReader.open(ReaderRun.config(cluster.endpoint(0)), "a", EtcdOffset.START)) {
       long lease = client.grant(600);
       AtomicLong keys = new AtomicLong();
+      // The writes overlap, but must not pile up in an etcd that lacks CPU time.
+      Semaphore window = new Semaphore(16);
       Runnable put =
           () -> {
-            // The writes must not wait for each other.
-            Future<?> unused =
-                client
-                    .member()
-                    .kvAsync()
-                    .put(
-                        EtcdClient.putOp("lock/" + keys.incrementAndGet(), "", lease)
-                            .getRequestPut());
+            if (window.tryAcquire()) {
+              PutRequest request =
+                  EtcdClient.putOp("lock/" + keys.incrementAndGet(), "", lease).getRequestPut();
+              client.member().kvAsync().put(request).addListener(window::release, Runnable::run);
+            }
           };
-      Future<?> writes = writer.scheduleAtFixedRate(put, 0, 5, TimeUnit.MILLISECONDS);
+      Future<?> writes = writer.scheduleWithFixedDelay(put, 0, 10, TimeUnit.MILLISECONDS);
 
-      AtomicLong framesWithTtls = new AtomicLong();
+      AtomicLong framesWithLeases = new AtomicLong();
       await("frames arrive although none is full")
           .until(
               () ->
-                  hasTtls(reader.read(Integer.MAX_VALUE, FSYNC))
-                      && framesWithTtls.incrementAndGet() == FRAMES);
+                  hasLeases(reader.read(Integer.MAX_VALUE, FSYNC))
+                      && framesWithLeases.incrementAndGet() == FRAMES);
       assertThat(writes).isNotDone();
     } finally {
       writer.shutdownNow();
     }
   }
 
-  private static boolean hasTtls(Frame frame) {
+  private static boolean hasLeases(Frame frame) {
     return frame != null
         && frame.entries().stream()
             .flatMap(entry -> entry.headers().stream())
-            .anyMatch(header -> header.name().equals("picsou.lease.ttls"));
+            .anyMatch(header -> header.name().equals("picsou.leases"));
   }
 }
