@@ -35,7 +35,7 @@ final class HangRecord {
   private Hang hang;
 
   /** The grace period of the running check, or null. */
-  private Duration running;
+  private Duration runningGrace;
 
   /** When the last check began, or null. */
   private Long checkedNanos;
@@ -61,23 +61,23 @@ final class HangRecord {
    * large history, and it must be able to finish on one of them.
    */
   synchronized Optional<Duration> beginCheck(int member, long nowNanos) {
-    if (running != null
+    if (runningGrace != null
         || (checkedNanos != null && nowNanos - checkedNanos < CHECK_INTERVAL.toNanos())) {
       return Optional.empty();
     }
     boolean recurs = hasHangWithin(RECURRENCE, nowNanos) && hang.replacement() == member;
-    running = recurs ? Comparators.min(MAX_GRACE, hang.grace().multipliedBy(2)) : MIN_GRACE;
+    runningGrace = recurs ? Comparators.min(MAX_GRACE, hang.grace().multipliedBy(2)) : MIN_GRACE;
     checkedNanos = nowNanos;
-    return Optional.of(running);
+    return Optional.of(runningGrace);
   }
 
   /** Ends the running check. The two members are the same unless it has found a hang. */
   synchronized void endCheck(int member, int replacement, long nowNanos) {
     if (replacement != member) {
-      hang = new Hang(replacement, nowNanos, running);
+      hang = new Hang(replacement, nowNanos, runningGrace);
       foundNanos.put(member, nowNanos);
     }
-    running = null;
+    runningGrace = null;
   }
 
   private boolean hasHangWithin(Duration time, long nowNanos) {
