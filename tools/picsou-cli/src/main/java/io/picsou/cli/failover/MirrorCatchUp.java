@@ -1,5 +1,6 @@
 package io.picsou.cli.failover;
 
+import com.google.common.collect.Comparators;
 import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.failover.Site;
@@ -94,7 +95,8 @@ final class MirrorCatchUp implements Replication {
 
   private boolean isActive() throws InterruptedException {
     MirrorCheckpoint checkpoint = Standbys.readMirrorCheckpoint(standby);
-    try (LeaseClient leases = new LeaseClient(target.config(), LEASE_TIMEOUT)) {
+    try (LeaseClient leases =
+        new LeaseClient(target.config(), Comparators.max(LEASE_TIMEOUT, timeout))) {
       return checkpoint != null && leases.lives(checkpoint.lease());
     }
   }

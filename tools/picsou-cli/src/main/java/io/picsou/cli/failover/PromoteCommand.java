@@ -3,10 +3,13 @@ package io.picsou.cli.failover;
 import com.google.protobuf.ByteString;
 import io.picsou.cli.process.Terminal;
 import io.picsou.pair.internal.progress.ProgressOutput;
+import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.failover.Executor;
+import io.picsou.rsm.etcd.internal.failover.Liveness;
 import io.picsou.rsm.etcd.internal.failover.Operator;
+import io.picsou.rsm.etcd.internal.failover.Probes;
 import io.picsou.rsm.etcd.internal.failover.Promotions;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.failover.Site;
@@ -43,7 +46,8 @@ import picocli.CommandLine.Spec;
       "The --dest-* options log in to the standby. With --lost, the options without dest- do so too."
     })
 public final class PromoteCommand implements Callable<Integer>, Operator {
-  private static final Duration ETCD_TIMEOUT = Duration.ofSeconds(15);
+  /** How long the command waits for a cluster that has not responded yet. */
+  private static final Duration CONTACT_TIMEOUT = Duration.ofSeconds(15);
 
   @Parameters(
       index = "0",
@@ -127,9 +131,11 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
     MirrorEnd from = planned ? connect(sourceLogin, "--source", mode.source) : null;
     try (ProgressOutput output =
             ProgressOutput.start(spec.commandLine().getOut(), Terminal.canRedraw());
-        KvClient target = new KvClient(to.config(), ETCD_TIMEOUT);
-        KvClient source = planned ? new KvClient(from.config(), ETCD_TIMEOUT) : null) {
+        KvClient target = new KvClient(to.config(), CONTACT_TIMEOUT, timeout());
+        KvClient source =
+            planned ? new KvClient(from.config(), CONTACT_TIMEOUT, timeout()) : null) {
       out = output;
+      awaitStandby(target, to);
       Standbys standbys = new Standbys(standby, target, to.config(), to.addresses());
       List<Site> ranges = standbys.select(prefixes, logs);
       List<Executor> executors = new ArrayList<>();
@@ -145,6 +151,32 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
       return ExitCode.OK;
     } catch (ConfigException e) {
       throw new InvalidConfigurationException(List.of(e.getMessage()));
+    }
+  }
+
+  private Duration timeout() {
+    return Duration.ofSeconds(timeoutSeconds);
+  }
+
+  /**
+   * Waits for a standby that runs, but has no leader yet or has stalled. A wrong address fails
+   * sooner.
+   */
+  private void awaitStandby(KvClient etcd, MirrorEnd end) throws InterruptedException {
+    long start = System.nanoTime();
+    while (true) {
+      try {
+        Probes.clusterId(etcd);
+        return;
+      } catch (RsmException e) {
+        if (!e.retriable()) {
+          return; // A refusal is a response too, and the next request reports it.
+        }
+        if (System.nanoTime() - start >= timeout().toNanos()
+            || !Liveness.acceptsConnections(end.addresses())) {
+          throw e;
+        }
+      }
     }
   }
 
@@ -164,7 +196,7 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
     } else if (from != null) {
       primary = range.peerOfSink(mode.source, source, from.config(), from.addresses());
     }
-    Duration timeout = Duration.ofSeconds(timeoutSeconds);
+    Duration timeout = timeout();
     Replication replication =
         range.isMirror()
             ? new MirrorCatchUp(range, primary, to, from, timeout, this::say)

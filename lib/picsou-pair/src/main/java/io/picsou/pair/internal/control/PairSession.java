@@ -244,7 +244,7 @@ public final class PairSession implements Operator, AutoCloseable {
 
   public EtcdConnection etcd(Side side) {
     return clusters.computeIfAbsent(
-        side, each -> new EtcdConnection(each, isLost(each), etcdContact, out));
+        side, each -> new EtcdConnection(each, isLost(each), timeout, etcdContact, out));
   }
 
   /**

@@ -13,6 +13,7 @@ import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.failover.Probes;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
@@ -27,6 +28,7 @@ import java.util.Optional;
  */
 public final class EtcdConnection implements EtcdCaller, AutoCloseable {
   private final Side side;
+  private final Duration timeout;
   private final ProgressOutput out;
   private final List<KvClient> members = new ArrayList<>();
   private final FirstContact.Answers<KvClient> contact;
@@ -47,8 +49,11 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
    * Contacts all members, and does not wait for them.
    *
    * @param isLost whether the operator has declared the side lost, so that it gets no extra time
+   * @param timeout how long a request may take once the cluster has responded
    */
-  public EtcdConnection(Side side, boolean isLost, FirstContact round, ProgressOutput out) {
+  public EtcdConnection(
+      Side side, boolean isLost, Duration timeout, FirstContact round, ProgressOutput out) {
+    this.timeout = isLost ? Duration.ZERO : timeout;
     this.side = side;
     this.out = out;
     EtcdConfig listed = side.etcd().config();
@@ -106,7 +111,7 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
       settings.put(EtcdConfig.ENDPOINTS, String.join(",", endpoints));
       ordered = new MirrorEnd(settings, end.names());
       config = ordered.config();
-      client = new KvClient(config, FirstContact.LONG_TIMEOUT);
+      client = new KvClient(config, FirstContact.LONG_TIMEOUT, timeout);
     }
     return config;
   }

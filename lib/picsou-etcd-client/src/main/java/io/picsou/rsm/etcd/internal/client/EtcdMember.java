@@ -227,6 +227,7 @@ public final class EtcdMember implements AutoCloseable {
     SettableFuture<LeaseKeepAliveResponse> response = SettableFuture.create();
     StreamObserver<LeaseKeepAliveRequest> call =
         withDeadline(requestTimeout, LeaseGrpc.newStub(channel))
+            .withExecutor(MoreExecutors.directExecutor())
             .leaseKeepAlive(new FirstResponse<>(response));
     call.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
     // Close the call only after the response, because etcd's gRPC proxy drops the request of a

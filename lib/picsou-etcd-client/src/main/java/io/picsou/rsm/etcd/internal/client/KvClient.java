@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd.internal.client;
 
+import com.google.common.collect.Comparators;
 import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
@@ -22,6 +23,7 @@ import io.picsou.rsm.internal.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -53,6 +55,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   private final EtcdConfig config;
   private final List<EtcdMember> members;
   private final boolean authenticates;
+  private final Duration contactTimeout;
   private final Duration timeout;
   private final Backoff backoff;
   private final CountDownLatch closed = new CountDownLatch(1);
@@ -69,6 +72,9 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
 
   /** The limit with which the pending read was last sent. */
   private long pageLimit;
+
+  /** Whether the last call has had a response. */
+  private boolean hasContact;
 
   private boolean repeated;
   private ListenableFuture<?> pendingResponse;
@@ -88,10 +94,21 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
    * @param timeout how long one {@link #call} waits for a response
    */
   public KvClient(EtcdConfig config, Duration timeout) {
+    this(config, timeout, timeout);
+  }
+
+  /**
+   * Creates a client that waits longer for a cluster that has responded than for one that is down.
+   *
+   * @param contactTimeout applies until the first response, and again after a call has timed out
+   * @param timeout applies otherwise, unless it is shorter
+   */
+  public KvClient(EtcdConfig config, Duration contactTimeout, Duration timeout) {
     this.config = config;
     this.members = config.endpoints().stream().map(e -> new EtcdMember(config, e)).toList();
     this.authenticates = !config.user().isEmpty();
-    this.timeout = timeout;
+    this.contactTimeout = contactTimeout;
+    this.timeout = Comparators.max(contactTimeout, timeout);
     this.backoff = EtcdMember.backoff(config);
     this.selector = new MemberSelector(config);
   }
@@ -109,6 +126,22 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   @Override
   public TxnResponse call(String what, TxnRequest request) throws InterruptedException {
     return call(what, request, member -> member.kvAsync(request.getSerializedSize()).txn(request));
+  }
+
+  /**
+   * Sends a transaction that must not reach etcd twice. The result is empty if a retry would be
+   * needed, and the transaction may then still commit.
+   */
+  public Optional<TxnResponse> callOnce(String what, TxnRequest request)
+      throws InterruptedException {
+    return Optional.ofNullable(
+        call(
+            what,
+            request,
+            member ->
+                repeated
+                    ? Futures.<TxnResponse>immediateFuture(null)
+                    : member.kvAsync(request.getSerializedSize()).txn(request)));
   }
 
   /** Reads keys. If a page is too large for this client, the retries have a lower limit. */
@@ -259,7 +292,8 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
     if (pendingRequest == null) {
       firstAttemptNanos = start;
     }
-    long deadline = start + timeout.toNanos();
+    long deadline = start + (hasContact ? timeout : contactTimeout).toNanos();
+    hasContact = false;
     while (true) {
       awaitBackoff(what, deadline);
       if (pendingResponse == null || !request.equals(pendingRequest)) {
@@ -328,6 +362,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   }
 
   private void onCompleted() {
+    hasContact = true;
     pendingRequest = null;
     pendingResponse = null;
     lastFailure = null;

@@ -35,7 +35,7 @@ public final class LeaderLease implements AutoCloseable {
     this(target, 0, REQUEST_TIMEOUT);
   }
 
-  /** Takes over a lease that was granted with {@link #TTL}. */
+  /** Takes over a lease that was granted with at least {@link #TTL}. */
   public LeaderLease(EtcdConfig target, long id, Duration requestTimeout) {
     this.id = id;
     this.requestTimeout = requestTimeout;

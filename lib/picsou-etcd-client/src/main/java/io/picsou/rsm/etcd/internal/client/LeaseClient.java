@@ -6,6 +6,7 @@ import com.google.common.util.concurrent.MoreExecutors;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrantResponse;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
+import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
 import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
@@ -15,6 +16,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Sends lease requests to a cluster. A lease without keys can show that a process is alive without
@@ -48,8 +51,10 @@ public final class LeaseClient implements AutoCloseable {
   /**
    * Creates leases concurrently, from their IDs and TTLs in seconds. Leases that already exist are
    * left unchanged.
+   *
+   * @return the IDs of the leases that this call has created
    */
-  public void grant(Map<Long, Long> ttls) throws InterruptedException {
+  public Set<Long> grant(Map<Long, Long> ttls) throws InterruptedException {
     List<LeaseGrantRequest> grants =
         ttls.entrySet().stream()
             .map(
@@ -59,7 +64,10 @@ public final class LeaseClient implements AutoCloseable {
                         .setTTL(each.getValue())
                         .build())
             .toList();
-    requests.callAll("granting leases", grants, LeaseClient::grantUnlessPresent);
+    return requests.callAll("granting leases", grants, LeaseClient::grantUnlessPresent).stream()
+        .map(LeaseGrantResponse::getID)
+        .filter(ttls::containsKey)
+        .collect(Collectors.toSet());
   }
 
   private static ListenableFuture<LeaseGrantResponse> grantUnlessPresent(
@@ -99,6 +107,16 @@ public final class LeaseClient implements AutoCloseable {
   public boolean renew(long id) throws InterruptedException {
     LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
     return requests.call("renewing a lease", request, member -> member.keepAlive(id)).getTTL() > 0;
+  }
+
+  /**
+   * Renews leases concurrently. Returns their TTLs in seconds and in the same order, with 0 for a
+   * lease that has expired.
+   */
+  public List<Long> renew(List<Long> ids) throws InterruptedException {
+    return requests.callAll("renewing leases", ids, EtcdMember::keepAlive).stream()
+        .map(LeaseKeepAliveResponse::getTTL)
+        .toList();
   }
 
   /** Returns whether a lease exists and has not expired. */

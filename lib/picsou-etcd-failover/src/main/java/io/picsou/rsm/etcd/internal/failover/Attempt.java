@@ -9,6 +9,7 @@ import io.picsou.rsm.etcd.internal.planner.Observation;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
+import io.picsou.rsm.etcd.internal.promotion.Ownership;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import java.time.Duration;
 import java.util.List;
@@ -36,15 +37,15 @@ final class Attempt implements AutoCloseable {
   /** The base revision of the log that a {@link Step.Rejoin} continues, or 0. */
   private long continuedBase;
 
-  Attempt(Context context, Request request) {
+  Attempt(Context context, Request request, Ownership.Timeouts timeouts) {
     this.context = context;
     this.request = request;
     this.observed = context.observer().last();
     this.replication = context.replication();
     this.catchUp = context.catchUp();
     this.targetStore = context.observer().store(Side.TARGET);
-    this.promoter = new Promoter(context, request);
-    this.lock = new ConnectorLock(context, request);
+    this.promoter = new Promoter(context, request, timeouts);
+    this.lock = new ConnectorLock(context, request, timeouts);
   }
 
   Outcome run(Step step) throws InterruptedException {

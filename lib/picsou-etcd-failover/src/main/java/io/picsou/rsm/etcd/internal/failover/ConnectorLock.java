@@ -19,10 +19,12 @@ final class ConnectorLock implements Replication.Lock {
   private static final Duration GRACE = Duration.ofSeconds(5);
 
   private final Context context;
+  private final Ownership.Timeouts timeouts;
   private final boolean isUrgent;
   private final Map<Side, Ownership> held = new EnumMap<>(Side.class);
 
-  ConnectorLock(Context context, Request request) {
+  ConnectorLock(Context context, Request request, Ownership.Timeouts timeouts) {
+    this.timeouts = timeouts;
     this.isUrgent = request instanceof Request.PromoteLost;
     this.context = context;
   }
@@ -40,7 +42,10 @@ final class ConnectorLock implements Replication.Lock {
       }
       Ownership ownership =
           new Ownership(
-              site(side).config(), site(side).sinkKeys().lock(), isUrgent ? "v1 lost" : "v1");
+              site(side).config(),
+              site(side).sinkKeys().lock(),
+              isUrgent ? "v1 lost" : "v1",
+              timeouts);
       held.put(side, ownership);
       if (isUrgent && !ownership.awaitVacancy(GRACE) && ownership.evictOtherKind()) {
         context.operator().say("Interrupted another command that was changing the connectors.");

@@ -9,6 +9,7 @@ import io.picsou.rsm.etcd.internal.planner.Planner;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
+import io.picsou.rsm.etcd.internal.promotion.Ownership;
 import io.picsou.rsm.etcd.internal.promotion.OwnershipLostException;
 import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import java.time.Duration;
@@ -26,6 +27,7 @@ public final class Executor {
   private final Context context;
   private final Observer observer;
   private final Explanations explanations;
+  private Ownership.Timeouts timeouts;
 
   /** Is asked before each step of a plan. */
   interface Gate {
@@ -64,6 +66,8 @@ public final class Executor {
             new Rejoiner(seeder),
             new PromotionCheck(target, observer, operator));
     this.explanations = new Explanations(source, target, operator);
+    this.timeouts = Ownership.Timeouts.of(timeout);
+    context.promotionCheck().promotion().retryFor(timeouts.request());
   }
 
   Site source() {
@@ -79,9 +83,12 @@ public final class Executor {
     return observer.last().target().checkpoint();
   }
 
-  /** Ends the watches that a planned switch keeps from one run to the next. */
+  /**
+   * Ends the watches and the renewal of leases, which a promotion keeps from one run to the next.
+   */
   void release() {
     context.catchUp().release();
+    context.promotionCheck().promotion().stopRenewing();
   }
 
   /** Prints what the operator must know before a promotion from the last observation. */
@@ -131,13 +138,16 @@ public final class Executor {
 
   private Outcome attempt(Request request, List<Step> steps, Gate gate)
       throws InterruptedException {
-    try (Attempt attempt = new Attempt(context, request)) {
+    try (Attempt attempt = new Attempt(context, request, timeouts)) {
       for (Step step : steps) {
         if (!gate.admits(step)) {
           break;
         }
         context.operator().beginStep(explanations.activity(step));
         if (attempt.run(step) == Outcome.STALE) {
+          if (step instanceof Step.FinishPromotion) {
+            timeouts = timeouts.extended();
+          }
           return Outcome.STALE;
         }
       }
@@ -146,6 +156,7 @@ public final class Executor {
       context.operator().say(e.getMessage());
       return Outcome.STALE;
     } catch (OwnershipLostException e) {
+      timeouts = timeouts.extended();
       context.operator().say("This command has lost its lock, so it checks the clusters again.");
       return Outcome.STALE;
     }

@@ -27,6 +27,7 @@ final class Promoter {
   private static final int FENCE_ATTEMPTS = 20;
 
   private final Context context;
+  private final Ownership.Timeouts timeouts;
   private final Request request;
   private final Site target;
   private final RoleStore targetStore;
@@ -39,7 +40,8 @@ final class Promoter {
   /** The role record of the promotion that this command owns. */
   private RoleRecord promoting;
 
-  Promoter(Context context, Request request) {
+  Promoter(Context context, Request request, Ownership.Timeouts timeouts) {
+    this.timeouts = timeouts;
     this.context = context;
     this.request = request;
     this.target = context.target();
@@ -102,7 +104,7 @@ final class Promoter {
     if (promoting.role() != Role.PROMOTING || !targetStore.hasObserved(stored)) {
       return false;
     }
-    ownership = new Ownership(target.config(), promoting.upstream().checkpoint());
+    ownership = new Ownership(target.config(), promoting.upstream().checkpoint(), timeouts);
     return context.acquireOrAwait(
         ownership,
         List.of(Requests.writtenAt(stored.key(), stored.writtenAt())),

@@ -77,6 +77,7 @@ public final class Promotions {
             } else if (last && step instanceof Step.RemoveConnectors) {
               // Clients need not wait for the workers.
               announce(true);
+              ranges.forEach(Executor::release);
             }
             return true;
           };

@@ -6,6 +6,7 @@ import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,12 +60,51 @@ record CreationOrder(List<LeasedKey> recreated, List<Round> rounds) {
    */
   static CreationOrder of(List<LeasedKey> keys, int records, ToLongFunction<LeasedKey> ttl) {
     Map<ByteString, List<LeasedKey>> directories = new LinkedHashMap<>();
+    List<List<LeasedKey>> groups = new ArrayList<>();
     for (LeasedKey key : keys) {
-      ByteString name = records <= FEW_KEYS ? ByteString.EMPTY : key.directory();
-      directories.computeIfAbsent(name, unused -> new ArrayList<>(1)).add(key);
+      if (key.state() == LeasedKey.State.CREATED) {
+        groups.add(List.of(key));
+      } else {
+        directories.computeIfAbsent(directory(key, records), unused -> new ArrayList<>(1)).add(key);
+      }
     }
     directories.values().forEach(each -> each.sort(comparingLong(key -> key.lease().created())));
-    return ofDirectories(directories.values(), ttl);
+    groups.addAll(directories.values());
+    return ofDirectories(groups, ttl);
+  }
+
+  private static ByteString directory(LeasedKey key, int records) {
+    return records <= FEW_KEYS ? ByteString.EMPTY : key.directory();
+  }
+
+  /**
+   * Returns the keys that an earlier attempt has put in order, but that follow a key which must now
+   * be created again, because it has expired.
+   *
+   * @param all all keys that have a lease record
+   */
+  static List<LeasedKey> createdTooEarly(Collection<LeasedKey> all) {
+    Map<ByteString, Long> oldestPending = new HashMap<>();
+    all.stream()
+        .filter(LeasedKey::isDeleted)
+        .forEach(key -> oldestPending.put(directory(key, all.size()), Long.MAX_VALUE));
+    if (oldestPending.isEmpty()) {
+      return List.of();
+    }
+    for (LeasedKey key : all) {
+      if (key.state() == LeasedKey.State.PENDING) {
+        oldestPending.computeIfPresent(
+            directory(key, all.size()),
+            (unused, oldest) -> Math.min(oldest, key.lease().created()));
+      }
+    }
+    return all.stream()
+        .filter(key -> key.isValid() && key.state() != LeasedKey.State.PENDING)
+        .filter(
+            key ->
+                key.lease().created()
+                    > oldestPending.getOrDefault(directory(key, all.size()), Long.MAX_VALUE))
+        .toList();
   }
 
   /** Keeps the standby's order, and creates only what an interrupted promotion has deleted. */

@@ -5,6 +5,7 @@ import io.etcd.jetcd.api.Event;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.scan.ProgressListener;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -151,14 +152,26 @@ final class LeaseIndex {
   }
 
   RecordedLeases leases() {
+    CreationOrder.createdTooEarly(keys.values())
+        .forEach(key -> keys.put(key.key(), key.asPending()));
     return RecordedLeases.of(
-        in(LeasedKey.State.PENDING),
+        in(LeasedKey.State.PENDING, LeasedKey.State.CREATED),
         ttls,
         in(LeasedKey.State.STALE).size(),
         in(LeasedKey.State.ATTACHED));
   }
 
-  private List<LeasedKey> in(LeasedKey.State state) {
-    return keys.values().stream().filter(key -> key.state() == state).toList();
+  /** Returns the IDs of the new leases that have keys already, by their IDs at the source. */
+  Map<Long, Long> newLeases() {
+    Map<Long, Long> ids = new HashMap<>();
+    keys.values().stream()
+        .filter(key -> key.newLease() != 0)
+        .forEach(key -> ids.put(key.lease().id(), key.newLease()));
+    return ids;
+  }
+
+  List<LeasedKey> in(LeasedKey.State... states) {
+    Set<LeasedKey.State> wanted = Set.of(states);
+    return keys.values().stream().filter(key -> wanted.contains(key.state())).toList();
   }
 }

@@ -109,10 +109,12 @@ final class LeaseReader {
     if (value == null) {
       state = LeasedKey.State.MISSING;
       value = ByteString.EMPTY;
+    } else if (ids.replaces(key.getLease(), lease.id())) {
+      state = LeasedKey.State.ATTACHED;
     } else if (key.getModRevision() > stored.revision()) {
       state = LeasedKey.State.STALE;
-    } else if (key.getLease() != 0 && key.getLease() == ids.newId(lease.id())) {
-      state = LeasedKey.State.ATTACHED;
+    } else if (ids.revision() > 0 && key.getCreateRevision() > ids.revision()) {
+      state = LeasedKey.State.CREATED;
     }
     // A substring would keep the whole name of the record in memory.
     ByteString name = ByteString.copyFrom(stored.key().asReadOnlyByteBuffer());
@@ -124,6 +126,7 @@ final class LeaseReader {
         Checksum.hash(name, value),
         lease,
         key.getCreateRevision(),
-        key.getModRevision());
+        key.getModRevision(),
+        state == LeasedKey.State.ATTACHED ? key.getLease() : 0);
   }
 }

@@ -14,15 +14,19 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.Status;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.client.KvClient;
-import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
+import io.picsou.rsm.etcd.internal.request.NestedTransactions;
 import io.picsou.rsm.etcd.internal.scan.ProgressListener;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.function.ToIntFunction;
 
 /**
  * Grants the recorded leases and attaches their keys. The process can be killed at any point and
@@ -40,16 +44,29 @@ final class LeaseRestorer {
   /** etcd commits concurrent transactions together, which saves round trips and disk writes. */
   private static final int IN_FLIGHT = 8;
 
+  /**
+   * A check of {@link LargeLeases} counts as this many bytes of a batch. The transactions in flight
+   * then take etcd less than a second, so they do not delay the renewal of the ownership.
+   */
+  private static final int BYTES_PER_CHECK = 3;
+
+  private static final String ATTACHING = "attaching keys to their leases";
+
   private final KvClient etcd;
   private final Ownership owner;
   private final Standby standby;
   private final ByteString records;
   private final PromotionPlan plan;
+  private final LargeLeases large;
+  private final LeaseKeeper keeper;
   private final KeyReader reader;
   private final ProgressListener progress;
 
   /** The new IDs of the leases that were granted, by their IDs at the source. */
-  private final Map<Long, Long> granted = new HashMap<>();
+  private final Map<Long, Long> granted;
+
+  /** The source IDs of the leases that are granted next, in the order of their first use. */
+  private final Set<Long> upcoming = new LinkedHashSet<>();
 
   private LeaseIds ids;
   private long done;
@@ -61,12 +78,17 @@ final class LeaseRestorer {
       Ownership owner,
       Standby standby,
       PromotionPlan plan,
+      LargeLeases large,
+      LeaseKeeper keeper,
       ProgressListener progress) {
     this.etcd = etcd;
     this.owner = owner;
     this.standby = standby;
     this.records = standby.leaseKeys().records();
     this.plan = plan;
+    this.large = large;
+    this.keeper = keeper;
+    this.granted = plan.index().newLeases();
     this.reader = new KeyReader(etcd, plan.limits());
     this.progress = progress;
   }
@@ -78,8 +100,13 @@ final class LeaseRestorer {
     }
     ids = LeaseIds.readOrCreate(etcd, owner, standby);
     List<LeasedKey> toDelete = plan.order().toDelete();
-    total = (long) toDelete.size() + plan.leases().keys().size();
-    for (List<List<LeasedKey>> window : windows(toDelete, IN_FLIGHT)) {
+    done = plan.leases().finished().size();
+    total =
+        done
+            + toDelete.size()
+            + plan.leases().keys().size()
+            + plan.order().recreated().stream().filter(large::isDeferred).count();
+    for (List<List<LeasedKey>> window : windows(toDelete, IN_FLIGHT, key -> size(records, key))) {
       Map<ByteString, ByteString> values = values(window, /* areSaved= */ false);
       commit(
           "deleting keys that are out of order",
@@ -87,19 +114,100 @@ final class LeaseRestorer {
           plan.limits().keysPerGroup(),
           (txn, key) -> saveAndDelete(txn, key, values.get(key.key())));
     }
+    plan.order().rounds().stream()
+        .flatMap(round -> round.keys().stream())
+        .filter(key -> !large.isDeferred(key))
+        .map(key -> key.lease().id())
+        .filter(id -> !granted.containsKey(id))
+        .forEach(upcoming::add);
     for (CreationOrder.Round round : plan.order().rounds()) {
-      // Neither a concurrent transaction nor the retry of a group keeps its place in the order.
-      boolean isOrdered = round.write() == CreationOrder.Write.CREATE_IN_ORDER;
-      for (List<List<LeasedKey>> window : windows(round.keys(), isOrdered ? 1 : IN_FLIGHT)) {
-        attach(
-            window,
-            isOrdered ? 1 : plan.limits().keysPerGroup(),
-            round.write() == CreationOrder.Write.ATTACH
-                ? Map.of()
-                : values(window, /* areSaved= */ true));
+      if (round.write() == CreationOrder.Write.ATTACH) {
+        attachExisting(round.keys().stream().filter(key -> !large.isDeferred(key)).toList());
+      } else {
+        create(round);
+      }
+    }
+    if (!large.deferred().isEmpty()) {
+      LeaseReader current = new LeaseReader(etcd, standby, plan.limits());
+      for (List<LeasedKey> keys : large.deferred().values()) {
+        attachLargeLease(keys, current);
       }
     }
     return isAsPlanned;
+  }
+
+  private void create(CreationOrder.Round round) throws InterruptedException {
+    // Neither a concurrent transaction nor the retry of a group keeps its place in the order.
+    boolean isOrdered = round.write() == CreationOrder.Write.CREATE_IN_ORDER;
+    for (List<List<LeasedKey>> window :
+        windows(round.keys(), isOrdered ? 1 : IN_FLIGHT, this::attachmentCost)) {
+      attach(
+          window,
+          isOrdered ? 1 : plan.limits().keysPerGroup(),
+          values(window, /* areSaved= */ true));
+    }
+  }
+
+  private void attachExisting(List<LeasedKey> keys) throws InterruptedException {
+    for (List<List<LeasedKey>> window : windows(keys, IN_FLIGHT, this::attachmentCost)) {
+      attach(window, plan.limits().keysPerGroup(), Map.of());
+    }
+  }
+
+  /**
+   * A bulk transaction has no room for conditions, so the keys are read just before it. It keeps
+   * their values, and the verification reports a write that comes in between.
+   */
+  private void attachLargeLease(List<LeasedKey> planned, LeaseReader current)
+      throws InterruptedException {
+    List<LeasedKey> keys = new ArrayList<>();
+    current.read(
+        Lists.transform(planned, LeasedKey::key),
+        key -> {
+          if (key.isValid() && !key.isDeleted()) {
+            keys.add(key.withoutValue());
+          }
+        });
+    isAsPlanned &= Checksum.of(keys).equals(Checksum.of(planned));
+    // If a bulk transaction reached a lease that has its keys already, the checks would block etcd
+    // for minutes. So it is sent only once, and for an ID that no delayed request can have.
+    long sourceId = planned.get(0).lease().id();
+    granted.put(sourceId, ids.unusedId(sourceId));
+    grant(List.of(sourceId));
+    int attached = large.bulkSize(keys);
+    while (attached > 0 && !tryBulk(keys.subList(0, attached), granted.get(sourceId))) {
+      attached /= 2;
+    }
+    done += attached;
+    progress.onProgress("restoring leases", done, total);
+    attachExisting(keys.subList(attached, keys.size()));
+  }
+
+  /** Returns false if the keys exceed a limit of etcd, or if one of them or the lease is gone. */
+  private boolean tryBulk(List<LeasedKey> keys, long lease) throws InterruptedException {
+    List<RequestOp> puts =
+        keys.stream()
+            .map(
+                key ->
+                    put(
+                        PutRequest.newBuilder()
+                            .setKey(key.key())
+                            .setLease(lease)
+                            .setIgnoreValue(true)))
+            .toList();
+    try {
+      owner.commitOnce(ATTACHING, NestedTransactions.within(plan.limits().maxOps(), puts));
+      return true;
+    } catch (IllegalArgumentException e) {
+      return false;
+    } catch (RsmException e) {
+      Status status = Status.fromThrowable(e);
+      if (!e.retriable()
+          && (EtcdErrors.exceedsLimit(status) || EtcdErrors.contains(status, "not found"))) {
+        return false;
+      }
+      throw e;
+    }
   }
 
   /**
@@ -112,8 +220,17 @@ final class LeaseRestorer {
   }
 
   /** Splits keys into transactions, and these into groups that are sent at once. */
-  private List<List<List<LeasedKey>>> windows(List<LeasedKey> keys, int inFlight) {
-    return Lists.partition(plan.limits().batches(keys, key -> size(records, key)), inFlight);
+  private List<List<List<LeasedKey>>> windows(
+      List<LeasedKey> keys, int inFlight, ToIntFunction<LeasedKey> cost) {
+    return Lists.partition(plan.limits().batches(keys, cost), inFlight);
+  }
+
+  private int attachmentCost(LeasedKey key) {
+    return size(records, key) + (awaitsBulk(key) ? 0 : BYTES_PER_CHECK * large.checksFor(key));
+  }
+
+  private boolean awaitsBulk(LeasedKey key) {
+    return large.isDeferred(key) && !granted.containsKey(key.lease().id());
   }
 
   /**
@@ -194,13 +311,13 @@ final class LeaseRestorer {
         .allMatch(each -> each.getResponseTxn().getSucceeded());
   }
 
-  /** A lease is granted just before its first key is attached, so that it loses the least time. */
   private void grant(List<Long> sourceIds) throws InterruptedException {
     for (List<Long> window : Lists.partition(sourceIds, KvClient.MAX_IN_FLIGHT)) {
       Map<Long, Long> ttls = new LinkedHashMap<>();
       window.forEach(
           id -> ttls.put(granted.computeIfAbsent(id, ids::newId), plan.leases().ttls().get(id)));
-      new LeaseClient(etcd).grant(ttls);
+      keeper.grant(etcd, ttls);
+      window.forEach(upcoming::remove);
     }
   }
 
@@ -209,15 +326,19 @@ final class LeaseRestorer {
       List<List<LeasedKey>> window, int groupSize, Map<ByteString, ByteString> values)
       throws InterruptedException {
     List<Long> leases =
-        window.stream().flatMap(List::stream).map(key -> key.lease().id()).distinct().toList();
-    grant(leases.stream().filter(id -> !granted.containsKey(id)).toList());
+        window.stream()
+            .flatMap(List::stream)
+            .filter(key -> !awaitsBulk(key))
+            .map(key -> key.lease().id())
+            .distinct()
+            .toList();
+    // Concurrent grants share their disk writes, so the leases of later rounds come along.
+    while (leases.stream().anyMatch(upcoming::contains)) {
+      grant(upcoming.stream().limit(KvClient.MAX_IN_FLIGHT).toList());
+    }
     for (int regrants = 0; ; regrants++) {
       try {
-        commit(
-            "attaching keys to their leases",
-            window,
-            groupSize,
-            (txn, key) -> attach(txn, key, values.get(key.key())));
+        commit(ATTACHING, window, groupSize, (txn, key) -> attach(txn, key, values.get(key.key())));
         return;
       } catch (RsmException e) {
         if (regrants == MAX_REGRANTS || !isLeaseExpired(e)) {
@@ -238,7 +359,9 @@ final class LeaseRestorer {
    */
   private void attach(TxnRequest.Builder txn, LeasedKey key, ByteString value) {
     PutRequest.Builder put =
-        PutRequest.newBuilder().setKey(key.key()).setLease(granted.get(key.lease().id()));
+        PutRequest.newBuilder()
+            .setKey(key.key())
+            .setLease(awaitsBulk(key) ? 0 : granted.get(key.lease().id()));
     ByteString record = new LeaseRecord(key.lease(), null).encode();
     txn.addCompare(writtenAt(key.key(), value == null ? key.modRevision() : 0))
         .addSuccess(put(value == null ? put.setIgnoreValue(true) : put.setValue(value)))

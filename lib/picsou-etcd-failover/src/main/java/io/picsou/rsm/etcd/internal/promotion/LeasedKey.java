@@ -11,6 +11,7 @@ import io.picsou.rsm.etcd.internal.lease.KeyLease;
  * @param lease the key's lease ID and create revision at the source
  * @param createRevision the key's create revision on the standby, or 0 if it does not exist
  * @param modRevision the key's mod revision on the standby, or 0 if it does not exist
+ * @param newLease the ID of the lease that a promotion has attached it to, or 0
  */
 record LeasedKey(
     ByteString key,
@@ -20,11 +21,14 @@ record LeasedKey(
     long hash,
     KeyLease lease,
     long createRevision,
-    long modRevision) {
+    long modRevision,
+    long newLease) {
   /** How the key relates to its record. */
   enum State {
     /** A promotion must attach it to a new lease. */
     PENDING,
+    /** The same, but a promotion has already created it in the right order. */
+    CREATED,
     /** It has its new lease. */
     ATTACHED,
     /** It was written after its record, and gets no lease. */
@@ -35,11 +39,17 @@ record LeasedKey(
 
   /** Returns whether the record describes the key. */
   boolean isValid() {
-    return state == State.PENDING || state == State.ATTACHED;
+    return state == State.PENDING || state == State.CREATED || state == State.ATTACHED;
   }
 
   LeasedKey withoutValue() {
-    return new LeasedKey(key, state, null, valueBytes, hash, lease, createRevision, modRevision);
+    return new LeasedKey(
+        key, state, null, valueBytes, hash, lease, createRevision, modRevision, newLease);
+  }
+
+  LeasedKey asPending() {
+    return new LeasedKey(
+        key, State.PENDING, value, valueBytes, hash, lease, createRevision, modRevision, newLease);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
 import com.google.protobuf.ByteString;
+import java.time.Instant;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -40,6 +41,11 @@ record Manifest(
   /** Returns null if the plain keys were only counted. */
   Checksum plain() {
     return plainSum == null ? null : new Checksum(plainKeys, plainSum);
+  }
+
+  /** Returns whether the promotion began at least this many seconds ago. */
+  boolean isOlderThan(long seconds) {
+    return seconds <= Instant.now().getEpochSecond() - time;
   }
 
   ByteString encode() {

@@ -1,5 +1,6 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
+import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KeyValue;
@@ -28,7 +29,33 @@ import java.util.List;
 public final class Ownership implements AutoCloseable {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
+  /**
+   * How long an ownership outlasts its last renewal, and how long one of its requests may be
+   * retried.
+   */
+  public record Timeouts(Duration ttl, Duration request) {
+    /**
+     * A command waits for the lease of a killed one, so this is below the default of {@code
+     * --give-up}.
+     */
+    private static final Duration MAX_TTL = Duration.ofSeconds(80);
+
+    /** Returns the timeouts for the first attempt of a command, from its {@code --give-up}. */
+    public static Timeouts of(Duration giveUp) {
+      return new Timeouts(LeaderLease.TTL, Comparators.max(Promotion.TIMEOUT, giveUp));
+    }
+
+    /**
+     * Returns the timeouts after a lost ownership, so that the same delay does not end every
+     * attempt.
+     */
+    public Timeouts extended() {
+      return new Timeouts(Comparators.min(MAX_TTL, ttl.multipliedBy(2)), request);
+    }
+  }
+
   private final EtcdConfig config;
+  private final Duration ttl;
   private final ByteString key;
   private final ByteString value;
   private final KvClient etcd;
@@ -40,16 +67,21 @@ public final class Ownership implements AutoCloseable {
   private List<Compare> conditions;
 
   /** Creates an instance for the range that has the given checkpoint, without contacting etcd. */
-  public Ownership(EtcdConfig config, ByteString checkpointKey) {
-    this(config, LeaseKeys.of(checkpointKey, config.appliedPrefix()).promotion("owner"), "v1");
+  public Ownership(EtcdConfig config, ByteString checkpointKey, Timeouts timeouts) {
+    this(
+        config,
+        LeaseKeys.of(checkpointKey, config.appliedPrefix()).promotion("owner"),
+        "v1",
+        timeouts);
   }
 
   /** Creates an instance for another exclusive right. The value says what the owner does. */
-  public Ownership(EtcdConfig config, ByteString key, String value) {
+  public Ownership(EtcdConfig config, ByteString key, String value, Timeouts timeouts) {
+    this.ttl = timeouts.ttl();
     this.config = config;
     this.key = key;
     this.value = ByteString.copyFromUtf8(value);
-    this.etcd = new KvClient(config, Promotion.TIMEOUT);
+    this.etcd = new KvClient(config, timeouts.request());
   }
 
   /**
@@ -57,9 +89,10 @@ public final class Ownership implements AutoCloseable {
    *
    * @param premises further conditions that must hold now, and in every transaction of the owner
    * @return false if another command is the owner, or if a premise does not hold
+   * @throws OwnershipLostException if the lease has expired before the owner's key was written
    */
   public boolean tryAcquire(List<Compare> premises) throws InterruptedException {
-    long lease = new LeaseClient(etcd).grant(LeaderLease.TTL);
+    long lease = new LeaseClient(etcd).grant(ttl);
     // If the lease expires, its replacement holds no key, so the ownership stays lost.
     renewal = new LeaderLease(config, lease, LeaderLease.TTL);
     PutRequest.Builder put = PutRequest.newBuilder().setKey(key).setValue(value).setLease(lease);
@@ -73,7 +106,7 @@ public final class Ownership implements AutoCloseable {
               .build());
     } catch (RsmException e) {
       if (LeaseRestorer.isLeaseExpired(e)) {
-        return false;
+        throw new OwnershipLostException();
       }
       throw e;
     }
@@ -166,13 +199,25 @@ public final class Ownership implements AutoCloseable {
   /** Like {@link #commitAll}, but returns the responses. */
   List<TxnResponse> send(String what, List<List<RequestOp>> transactions)
       throws InterruptedException {
-    List<TxnRequest> requests =
-        transactions.stream()
-            .map(
-                each ->
-                    TxnRequest.newBuilder().addAllCompare(conditions()).addAllSuccess(each).build())
-            .toList();
-    List<TxnResponse> responses = etcd.calls(what, requests);
+    return onResponses(etcd.calls(what, transactions.stream().map(this::asOwner).toList()));
+  }
+
+  /**
+   * Commits a transaction without any retry.
+   *
+   * @throws OwnershipLostException also if its outcome is unknown. Only the end of this ownership
+   *     ensures that it no longer commits
+   */
+  void commitOnce(String what, List<RequestOp> operations) throws InterruptedException {
+    onResponses(
+        List.of(etcd.callOnce(what, asOwner(operations)).orElseThrow(OwnershipLostException::new)));
+  }
+
+  private TxnRequest asOwner(List<RequestOp> operations) {
+    return TxnRequest.newBuilder().addAllCompare(conditions()).addAllSuccess(operations).build();
+  }
+
+  private List<TxnResponse> onResponses(List<TxnResponse> responses) throws InterruptedException {
     if (!responses.stream().allMatch(TxnResponse::getSucceeded)) {
       throw new OwnershipLostException();
     }

@@ -1,6 +1,6 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
-/** A transaction had no effect, because this command no longer has the {@link Ownership}. */
+/** This command no longer has the {@link Ownership}, and must read the clusters again. */
 public final class OwnershipLostException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
 import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.internal.readiness.Storage;
 import io.picsou.rsm.etcd.keys.Page;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,9 @@ package io.picsou.rsm.etcd.internal.promotion;
 
 import static io.picsou.rsm.etcd.internal.promotion.Plural.count;
 
+import com.google.common.collect.HashMultiset;
 import com.google.common.collect.Iterables;
+import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RequestOp;
@@ -38,7 +40,7 @@ public final class Promotion {
           + " `etcdctl compact REVISION` there as root, with the revision that the promotion prints."
           + " Otherwise clients that resume a watch miss changes without an error.";
 
-  /** How long one request may be retried. */
+  /** A request is retried for at least this long. */
   static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   /**
@@ -46,7 +48,13 @@ public final class Promotion {
    */
   static final int RECORDS_PER_DELETION = 10_000;
 
+  /** A bulk transaction without a response ends its attempt, so later attempts use none. */
+  private static final int ATTEMPTS_IN_BULK = 3;
+
   private final Set<Skip> skipped;
+
+  /** Counts the attempts of each range, by its checkpoint key. */
+  private final Multiset<ByteString> attempts = HashMultiset.create();
 
   /** The bytes that the checked ranges need for their leases, by their checkpoint keys. */
   private final Map<ByteString, Long> leaseBytes = new HashMap<>();
@@ -71,7 +79,11 @@ public final class Promotion {
 
   private final long heapBytes;
   private volatile ProgressListener progress = ProgressListener.NONE;
+  private volatile Duration timeout = TIMEOUT;
   private boolean hasCompacted;
+
+  /** This is null until a range is prepared for clients. */
+  private LeaseKeeper keeper;
 
   /** Creates a promotion that leaves out the given parts. */
   public Promotion(Set<Skip> skipped) {
@@ -81,6 +93,21 @@ public final class Promotion {
   Promotion(Set<Skip> skipped, long heapBytes) {
     this.skipped = Set.copyOf(skipped);
     this.heapBytes = heapBytes;
+  }
+
+  /** Sets how long one request may be retried. */
+  public void retryFor(Duration limit) {
+    timeout = limit;
+  }
+
+  /**
+   * Lets the restored leases expire. Call it when clients are admitted, or when the command fails.
+   */
+  public void stopRenewing() {
+    if (keeper != null) {
+      keeper.close();
+      keeper = null;
+    }
   }
 
   /** Sets the listener for the progress of long steps. */
@@ -100,7 +127,7 @@ public final class Promotion {
    * @throws RsmException if it does not, with a message that names the ways forward
    */
   public List<String> check(Standby standby) throws InterruptedException {
-    try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
+    try (KvClient etcd = new KvClient(standby.config(), timeout)) {
       PromotionPlan plan = plan(etcd, standby, revision -> false);
       check(standby, plan);
       return plan.warnings();
@@ -112,7 +139,7 @@ public final class Promotion {
    * call reads only the changes.
    */
   public void readAhead(Standby standby) throws InterruptedException {
-    try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
+    try (KvClient etcd = new KvClient(standby.config(), timeout)) {
       PromotionPlan plan = plan(etcd, standby, revision -> false);
       if (plan.knownPlainKeys(null, 0) == null && !plainKeys.containsKey(standby.checkpointKey())) {
         plainKeys.put(standby.checkpointKey(), plan.readPlainKeys(plan.revision().gap().standby()));
@@ -128,7 +155,7 @@ public final class Promotion {
     LeaseIndex keys = index(standby);
     Runnable read =
         () -> {
-          try (KvClient etcd = new KvClient(config, TIMEOUT)) {
+          try (KvClient etcd = new KvClient(config, timeout)) {
             keys.update(
                 etcd,
                 standby,
@@ -177,7 +204,7 @@ public final class Promotion {
    * #check} would. It changes nothing.
    */
   public void report(Standby standby, Consumer<String> out) throws InterruptedException {
-    try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
+    try (KvClient etcd = new KvClient(standby.config(), timeout)) {
       long start = System.nanoTime();
       PromotionPlan plan = plan(etcd, standby, revision -> false);
       // Without a watch, the leased keys are read again after the last write.
@@ -203,10 +230,21 @@ public final class Promotion {
       } else if (rewritten > 0) {
         out.accept(Readiness.rewrite("A promotion writes", rewritten));
       }
+      LargeLeases large = LargeLeases.of(plan, Math.max(0, plan.spareBytes(reserved + growth)));
       out.accept(
-          Readiness.space(plan.storage(), plan.revisionGrowth() + plan.leaseGrowth() + growth));
+          Readiness.space(
+              plan.storage(),
+              plan.revisionGrowth() + plan.leaseGrowth() + large.growth(plan) + growth));
       boolean scans = standby.isSourceLost() || plan.knownPlainKeys(plain, reserved) == null;
-      out.accept(Readiness.duration(plan, scans ? reads.plus(scan) : reads, rewritten, growth));
+      new Estimate(
+              plan,
+              large,
+              plan.limits().measureCommit(),
+              scans ? reads.plus(scan) : reads,
+              rewritten,
+              growth)
+          .describe()
+          .forEach(out);
       Readiness.ownKeys(plain).ifPresent(out);
       plan.warnings().forEach(out);
       check(standby, plan);
@@ -215,8 +253,8 @@ public final class Promotion {
 
   /**
    * Raises the revision, writes the keys again, restores the leases, verifies the result and
-   * compacts. The leases come late, so that their TTLs do not run out meanwhile. It may be repeated
-   * after a failure at any point, until {@link #cleanup} is committed.
+   * compacts. The leases are renewed until {@link #stopRenewing}. It may be repeated after a
+   * failure at any point, until {@link #cleanup} is committed.
    *
    * @param standby the standby, whose checkpoint must already be fenced
    * @param owner the acquired ownership of the standby's range
@@ -227,17 +265,23 @@ public final class Promotion {
    */
   public boolean prepareClients(Standby standby, Ownership owner, Consumer<String> out)
       throws InterruptedException {
-    try (KvClient etcd = new KvClient(standby.config(), TIMEOUT)) {
+    try (KvClient etcd = new KvClient(standby.config(), timeout)) {
       KeyValue checkpoint = etcd.get("reading the fence", standby.checkpointKey(), 0);
       long fence = Fence.isFence(checkpoint.getValue()) ? checkpoint.getModRevision() : 0;
       PromotionPlan plan = plan(etcd, standby, each -> each == fence || each == owner.acquiredAt());
+      check(standby, plan);
+      keeper = keeper == null ? new LeaseKeeper(standby.config()) : keeper;
+      long reserved = ofOtherRanges(leaseBytes, standby);
+      if (new ExpiredKeys(etcd, owner, standby, plan)
+          .recover(keeper, plan.spareBytes(reserved), progress)) {
+
+        plan = plan(etcd, standby, each -> false);
+        check(standby, plan);
+      }
       indexes.remove(standby.checkpointKey());
       index = null;
-      check(standby, plan);
       Verification verification = new Verification(etcd, standby, owner, plan, progress);
-      PlainKeys known =
-          plan.knownPlainKeys(
-              plainKeys.remove(standby.checkpointKey()), ofOtherRanges(leaseBytes, standby));
+      PlainKeys known = plan.knownPlainKeys(plainKeys.remove(standby.checkpointKey()), reserved);
       PlainKeys plain = verification.begin(checkpoint, known);
       RevisionPlan revision = plan.revision();
       if (revision.writes() > 0) {
@@ -246,9 +290,13 @@ public final class Promotion {
         out.accept(
             "warning: The revision was not raised, because %s.".formatted(revision.obstacle()));
       }
-      rewrite(owner, standby, plan, plain, out);
+      long growth = rewrite(owner, standby, plan, plain, out);
       Readiness.ownKeys(plain).ifPresent(out);
-      boolean isAsPlanned = new LeaseRestorer(etcd, owner, standby, plan, progress).run();
+      boolean mayUseBulk = attempts.add(standby.checkpointKey(), 1) < ATTEMPTS_IN_BULK;
+      LargeLeases large =
+          LargeLeases.of(plan, mayUseBulk ? Math.max(0, plan.spareBytes(reserved + growth)) : -1);
+      boolean isAsPlanned =
+          new LeaseRestorer(etcd, owner, standby, plan, large, keeper, progress).run();
       leaseBytes.remove(standby.checkpointKey());
       Readiness.leases(plan, "Restored").forEach(out);
       if (!skipped.contains(Skip.VERIFICATION)) {
@@ -260,6 +308,8 @@ public final class Promotion {
         verification.releaseRecords();
         deleteMostRecords(owner, standby, plan.leases());
       }
+      // A compaction discards the history from which expired keys are recovered, so it comes last.
+      keeper.refresh(etcd);
       return compact(owner, standby, plan.compaction(), out) && revision.isReachable();
     }
   }
@@ -322,7 +372,8 @@ public final class Promotion {
             plan.goal()));
   }
 
-  private void rewrite(
+  /** Returns how much that makes the database grow. */
+  private long rewrite(
       Ownership owner, Standby standby, PromotionPlan plan, PlainKeys plain, Consumer<String> out)
       throws InterruptedException {
     String obstacle = plan.rewriteObstacle(plain, ofOtherRanges(leaseBytes, standby));
@@ -337,6 +388,7 @@ public final class Promotion {
               ? Readiness.rewrite("Wrote", keys)
               : Readiness.staleComparisons(KeyRewriter.DENIED));
     }
+    return obstacle == null ? plain.growth() : 0;
   }
 
   /** Returns false if a compaction is needed, but the operator has to make it. */

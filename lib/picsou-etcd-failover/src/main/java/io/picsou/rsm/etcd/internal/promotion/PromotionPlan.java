@@ -9,6 +9,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.promotion.PlainKeys.Outdated;
+import io.picsou.rsm.etcd.internal.readiness.Storage;
 import io.picsou.rsm.etcd.internal.scan.KeyCount;
 import io.picsou.rsm.etcd.internal.scan.ProgressListener;
 import io.picsou.rsm.etcd.keys.KeyPages;
@@ -38,7 +39,7 @@ final class PromotionPlan {
   /** Allows for the promotion's own keys, and for the inner pages of the database. */
   private static final int SLACK_BYTES = 128 << 10;
 
-  /** Without a known quota, keys are written again only if that takes less space than this. */
+  /** Without a known quota, an optional step runs only if it takes less space than this. */
   private static final long UNCHECKED_BYTES = 1 << 20;
 
   /** The parts that can be left out to save space, with the least harmful choice first. */
@@ -191,6 +192,20 @@ final class PromotionPlan {
         .at(atRevision, standby.scope(), keysOnly, 0, isLeftOut.negate());
   }
 
+  /**
+   * Returns the bytes that optional steps may add. They leave a tenth of the quota for the clients.
+   *
+   * @param reserved the bytes that other steps and other ranges need
+   */
+  long spareBytes(long reserved) {
+    if (!storage.isKnown()) {
+      return UNCHECKED_BYTES;
+    }
+    return storage.room()
+        - Math.max(0, storage.quotaBytes()) / 10
+        - (reserved + revisionGrowth() + leaseGrowth());
+  }
+
   /** Estimates how much raising the revision makes the database grow. */
   long revisionGrowth() {
     return revision.writes() * Storage.growth(1, standby.emptyWriteKey().size());
@@ -216,7 +231,7 @@ final class PromotionPlan {
   }
 
   /** Attaching a key and deleting it both write the key, its record, and one copy of its value. */
-  private long keyGrowth(LeasedKey key) {
+  long keyGrowth(LeasedKey key) {
     long record = (long) records.size() + key.key().size() + RECORD_BYTES;
     return Storage.growth(2, record + key.key().size() + key.valueBytes());
   }
@@ -351,11 +366,7 @@ final class PromotionPlan {
       return String.format(
           Locale.ROOT, "writing more than %,d keys again takes too long", KeyRewriter.MAX_KEYS);
     }
-    // This step is optional, so it leaves a tenth of the quota for the clients.
-    long needed = reserved + revisionGrowth() + leaseGrowth() + plain.growth();
-    if (storage.isKnown()
-        ? needed + storage.quotaBytes() / 10 > storage.room()
-        : plain.growth() > UNCHECKED_BYTES) {
+    if (plain.growth() > spareBytes(reserved)) {
       return "writing the keys again takes %s, which %s"
           .formatted(
               mebibytes(plain.growth()),

@@ -3,7 +3,7 @@ package io.picsou.rsm.etcd.internal.promotion;
 import static io.picsou.rsm.etcd.internal.promotion.Plural.count;
 import static io.picsou.rsm.etcd.internal.promotion.PromotionPlan.mebibytes;
 
-import java.time.Duration;
+import io.picsou.rsm.etcd.internal.readiness.Storage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -11,15 +11,6 @@ import java.util.Optional;
 
 /** Describes the parts of a {@link PromotionPlan} for the operator. Stateless. */
 final class Readiness {
-  // These rates are used to estimate the duration. They lie between those of one member and of
-  // three members on two CPUs.
-  private static final double EMPTY_WRITES_PER_SECOND = 3_000;
-  private static final double GRANTS_PER_SECOND = 3_000;
-  private static final double LEASED_WRITES_PER_SECOND = 15_000;
-  private static final double SEQUENTIAL_WRITES_PER_SECOND = 400;
-  private static final double REWRITTEN_KEYS_PER_SECOND = 20_000;
-  private static final double STORED_BYTES_PER_SECOND = 60e6;
-
   private Readiness() {}
 
   static String lag(Standby standby, RevisionPlan plan) {
@@ -117,27 +108,5 @@ final class Readiness {
     return text
         + "The standby uses %s of its quota of %s."
             .formatted(mebibytes(storage.usedBytes()), mebibytes(storage.quotaBytes()));
-  }
-
-  /**
-   * Estimates the time from the fence until clients may write.
-   *
-   * @param scan how long the promotion reads keys
-   */
-  static String duration(
-      PromotionPlan plan, Duration scan, long rewrittenKeys, long rewrittenBytes) {
-    RecordedLeases leases = plan.leases();
-    double seconds =
-        scan.toMillis() / 1e3
-            + plan.revision().writes() / EMPTY_WRITES_PER_SECOND
-            + leases.ttls().size() / GRANTS_PER_SECOND
-            + (leases.keys().size() + plan.order().toDelete().size()) / LEASED_WRITES_PER_SECOND
-            + plan.order().rounds().size() / SEQUENTIAL_WRITES_PER_SECOND
-            + rewrittenKeys / REWRITTEN_KEYS_PER_SECOND
-            + (plan.leaseGrowth() + rewrittenBytes) / STORED_BYTES_PER_SECOND;
-    return String.format(
-        Locale.ROOT,
-        "A promotion takes about %,d s once replication is fenced.",
-        1 + Math.round(seconds));
   }
 }

@@ -9,7 +9,9 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.function.ToIntFunction;
@@ -31,6 +33,8 @@ final class RequestLimits {
 
   /** Allows for the owner's conditions, in addition to the keys that they share with a probe. */
   private static final int ENVELOPE_BYTES = 256;
+
+  private static final int COMMIT_SAMPLES = 15;
 
   private final KvClient etcd;
   private final ByteString absentKey;
@@ -63,6 +67,26 @@ final class RequestLimits {
   /** Returns whether the standby accepts a transaction whose operations have this size. */
   boolean fits(int bytes) throws InterruptedException {
     return bytes <= batchBytes || acceptsBytes(bytes);
+  }
+
+  /** Returns the largest known {@code --max-txn-ops} that the standby allows. */
+  int maxOps() {
+    return ops;
+  }
+
+  /**
+   * Measures the time of a commit, which includes the network and the members' disks. It creates no
+   * revision.
+   */
+  Duration measureCommit() throws InterruptedException {
+    long[] nanos = new long[COMMIT_SAMPLES];
+    for (int i = 0; i < nanos.length; i++) {
+      long start = System.nanoTime();
+      etcd.call("measuring a commit", Requests.txn(List.of(writeWithoutEffect())));
+      nanos[i] = System.nanoTime() - start;
+    }
+    Arrays.sort(nanos);
+    return Duration.ofNanos(nanos[nanos.length / 2]);
   }
 
   /** Returns how many keys of a batch can share a nested transaction. It counts with its parent. */

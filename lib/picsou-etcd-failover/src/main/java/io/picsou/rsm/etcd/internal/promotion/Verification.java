@@ -156,7 +156,7 @@ final class Verification {
   }
 
   private boolean mayHaveExpired(LeasedKey key) {
-    return plan.index().recordedTtl(key) <= Instant.now().getEpochSecond() - manifest.time();
+    return manifest.isOlderThan(plan.index().recordedTtl(key));
   }
 
   /**

@@ -22,7 +22,8 @@ class CreationOrderTest {
         0,
         new KeyLease(atSource, atSource),
         atStandby,
-        atStandby);
+        atStandby,
+        0);
   }
 
   private static CreationOrder order(List<LeasedKey> keys) {

@@ -158,13 +158,17 @@ final class Pair implements AutoCloseable {
   static boolean prepareClients(Promotion promotion, Standby standby, Consumer<String> out)
       throws InterruptedException {
     while (true) {
-      try (Ownership owner = new Ownership(standby.config(), standby.checkpointKey())) {
+      try (Ownership owner =
+          new Ownership(
+              standby.config(), standby.checkpointKey(), Ownership.Timeouts.of(Duration.ZERO))) {
         if (owner.tryAcquire(List.of())) {
           boolean ready = promotion.prepareClients(standby, owner, out);
           owner.commit("ending the promotion", Promotion.cleanup(standby));
           return ready;
         }
         assertThat(owner.awaitVacancy(Duration.ofSeconds(30))).isTrue();
+      } finally {
+        promotion.stopRenewing();
       }
     }
   }

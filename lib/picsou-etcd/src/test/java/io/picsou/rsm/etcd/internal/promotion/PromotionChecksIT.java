@@ -18,6 +18,7 @@ import io.picsou.rsm.etcd.TestCertificate;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.client.MemberMetrics;
 import io.picsou.rsm.etcd.internal.readiness.StatusPoller;
+import io.picsou.rsm.etcd.internal.readiness.Storage;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package io.picsou.rsm.etcd.internal.promotion;
+package io.picsou.rsm.etcd.internal.readiness;
 
 import static com.google.common.util.concurrent.MoreExecutors.directExecutor;
 
@@ -12,7 +12,6 @@ import io.grpc.StatusRuntimeException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
 import io.picsou.rsm.etcd.internal.client.MemberMetrics;
-import io.picsou.rsm.etcd.internal.readiness.Quota;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,7 +31,7 @@ import java.util.function.Supplier;
  * @param alarms the active alarms of the cluster
  * @param hidesAlarms whether this user may not list them
  */
-record Storage(
+public record Storage(
     long fileBytes, long usedBytes, long quotaBytes, List<String> alarms, boolean hidesAlarms) {
   /** etcd adds the size of a request to that of the file before it compares with the quota. */
   private static final long HEADROOM_BYTES = 256 << 10;
@@ -45,6 +44,8 @@ record Storage(
   /** What a stored revision needs in addition to its key and value. */
   private static final int ENTRY_BYTES = 72;
 
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
   /** How long to wait for the other members when one has answered. */
   private static final Duration GRACE = Duration.ofSeconds(1);
 
@@ -52,7 +53,7 @@ record Storage(
   private record Answer(String url, StatusResponse status, List<String> alarms) {}
 
   /** Asks all members in the settings. Those that do not answer are left out. */
-  static Storage read(EtcdConfig config) throws InterruptedException {
+  public static Storage read(EtcdConfig config) throws InterruptedException {
     return answers(config).stream()
         .map(answer -> of(config, answer))
         .min(
@@ -80,8 +81,7 @@ record Storage(
     for (ListenableFuture<Answer> next : Futures.inCompletionOrder(requests)) {
       try {
         answers.add(
-            next.get(
-                (answers.isEmpty() ? Promotion.TIMEOUT : GRACE).toMillis(), TimeUnit.MILLISECONDS));
+            next.get((answers.isEmpty() ? TIMEOUT : GRACE).toMillis(), TimeUnit.MILLISECONDS));
       } catch (ExecutionException e) {
         // Another member may still answer.
       } catch (TimeoutException e) {
@@ -156,12 +156,12 @@ record Storage(
         hidesAlarms);
   }
 
-  boolean isKnown() {
+  public boolean isKnown() {
     return quotaBytes != 0;
   }
 
   /** Returns how many bytes can be added, which is unlimited unless a quota is known. */
-  long room() {
+  public long room() {
     if (quotaBytes <= 0) {
       return Long.MAX_VALUE;
     }
@@ -176,7 +176,7 @@ record Storage(
    * @param growth the {@link #growth} by all writes
    * @param largestValue the size of their largest value
    */
-  static long copies(long growth, int largestValue) {
+  public static long copies(long growth, int largestValue) {
     return Math.min(growth, 8L * largestValue);
   }
 
@@ -186,7 +186,7 @@ record Storage(
    * @param writes the number of puts and deletions
    * @param bytes the total size of their keys and values
    */
-  static long growth(int writes, long bytes) {
+  public static long growth(int writes, long bytes) {
     long size = bytes + (long) writes * ENTRY_BYTES;
     return size <= FILLED_BYTES
         ? PAGE_BYTES / (FILLED_BYTES / size) + 1
