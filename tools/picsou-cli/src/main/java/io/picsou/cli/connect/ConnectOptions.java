@@ -40,10 +40,17 @@ final class ConnectOptions {
    * @param lost the side that is expected not to answer; null if both are needed
    */
   PairSession open(Pair pair, ProgressOutput out, Side lost, boolean dryRun) {
+    return open(pair, out, lost, dryRun, /* needsWorkers= */ true);
+  }
+
+  PairSession open(Pair pair, ProgressOutput out, Side lost, boolean dryRun, boolean needsWorkers) {
     PairSession session =
         new PairSession(pair, login.security(), out, Duration.ofSeconds(timeoutSeconds), lost);
     session.allowChanges(!dryRun);
     session.confirmWith(Confirmation::ask);
+    if (!needsWorkers) {
+      session.makeWorkersOptional();
+    }
     session.contactAll();
     return session;
   }

@@ -83,13 +83,17 @@ final class FailoverCommand implements Callable<Integer> {
     PairLink forward = PairLink.withNewId(pair, old, primary, false);
     PairLink reverse = PairLink.withNewId(pair, primary, old, false);
     checkUsage(forward, reverse);
-    try (PairSession session = options.open(pair, out, lost ? old : null, rescue.dryRun())) {
+    try (PairSession session =
+        options.open(pair, out, lost ? old : null, rescue.dryRun(), !skip.skipsDrain())) {
       session.use(skip.promotion());
       session.keepTuningFrom(old);
-      Request promotion = lost ? new Request.PromoteLost(allowIncomplete) : new Request.Switch();
+      Request promotion =
+          lost ? new Request.PromoteLost(allowIncomplete, skip.skipsDrain()) : new Request.Switch();
       PairLink link = session.logNames().current(forward, lost);
       if (lost && !rescue.dryRun()) {
-        session.drainRequests().sendEarly(link);
+        if (!skip.skipsDrain()) {
+          session.beginDrain(link);
+        }
         // This uses the seconds in which the command waits for the lost side.
         Site standby = session.site(link, primary);
         session
@@ -107,7 +111,7 @@ final class FailoverCommand implements Callable<Integer> {
         session.say("Would then make %s a standby of %s.".formatted(old.name(), to));
         return;
       }
-      session.drainRequests().withdraw();
+      session.endDrain();
       session.limitRequestsTo(null);
       if (lost && repeated && Liveness.acceptsConnections(old.etcd().addresses())) {
         reverseWhenReady(reverse, out, session.timeout());
@@ -120,6 +124,9 @@ final class FailoverCommand implements Callable<Integer> {
   private void checkUsage(PairLink forward, PairLink reverse) {
     if (allowIncomplete && !lost) {
       throw new InvalidConfigurationException(List.of("--allow-incomplete needs --lost"));
+    }
+    if (skip.skipsDrain() && !lost) {
+      throw new InvalidConfigurationException(List.of("--skip drain needs --lost"));
     }
     Scope there = forward.keys();
     Scope back = reverse.keys();

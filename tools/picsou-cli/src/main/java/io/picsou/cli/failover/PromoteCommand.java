@@ -126,6 +126,11 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
     if (planned && allowIncomplete) {
       throw new ParameterException(spec.commandLine(), "--allow-incomplete needs --lost");
     }
+    if (skip.skipsDrain()) {
+      throw new ParameterException(
+          spec.commandLine(),
+          "--skip drain is only for picsou connect failover --lost, because this command drains no Kafka topic");
+    }
     EtcdLogin login = !planned && !targetLogin.isGiven() ? sourceLogin : targetLogin;
     MirrorEnd to = connect(login, "STANDBY", standby);
     MirrorEnd from = planned ? connect(sourceLogin, "--source", mode.source) : null;

@@ -14,10 +14,16 @@ public final class SkipOption {
       split = ",",
       description =
           "Leave out parts of the promotion: order, leases, revision, rewrite, compaction, quota"
-              + " or verification. A failed check names the part, and what clients lose without it.")
+              + " or verification. A failed check names the part, and what clients lose without it."
+              + " picsou connect failover --lost also takes drain, and then needs no Connect worker,"
+              + " but loses the entries that are still in Kafka.")
   private Set<Skip> skipped = new HashSet<>();
 
   private Promotion promotion;
+
+  public boolean skipsDrain() {
+    return skipped.contains(Skip.DRAIN);
+  }
 
   /** Returns the one promotion of this command. */
   public Promotion promotion() {

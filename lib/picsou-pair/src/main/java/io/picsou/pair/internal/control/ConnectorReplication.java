@@ -66,8 +66,8 @@ final class ConnectorReplication implements Replication {
   }
 
   @Override
-  public Connectors skipObservation() {
-    return observer.skipObservation();
+  public Connectors skipObservation(ClusterState target) {
+    return observer.skipObservation(target);
   }
 
   @Override
@@ -98,6 +98,7 @@ final class ConnectorReplication implements Replication {
       checkPairFile(request, steps);
     }
     if (request instanceof Request.PromoteLost
+        && !request.skipsDrain()
         && steps.stream().anyMatch(Step.Fence.class::isInstance)
         && !steps.contains(new Step.Drain())) {
       drain.warnIfSkipped();

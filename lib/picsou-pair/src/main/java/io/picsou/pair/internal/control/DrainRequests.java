@@ -36,13 +36,18 @@ public final class DrainRequests {
     this.time = time;
   }
 
-  /** Asks the registered sink of a direction, if there is one. */
-  public void sendEarly(PairLink direction) throws InterruptedException {
+  /**
+   * Asks the registered sink of a direction, if there is one.
+   *
+   * @param onBegin runs before any worker is asked, unless the standby is fenced already
+   */
+  void sendEarly(PairLink direction, Runnable onBegin) throws InterruptedException {
     try {
       Site standby = session.site(direction, direction.to());
       if (standby.isFenced()) {
         return;
       }
+      onBegin.run();
       Sample before = new Sample(standby, standby.checkpointWrittenAt(), time.now());
       PairConnectors receiving = session.find(direction, direction.to());
       if (before.writtenAt() > 0 && receiving != null && receiving.found().size() == 2) {

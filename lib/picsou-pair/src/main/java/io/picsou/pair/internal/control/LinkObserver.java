@@ -5,6 +5,7 @@ import io.picsou.pair.internal.model.PairLink;
 import io.picsou.pair.internal.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.failover.DrainFailedException;
 import io.picsou.rsm.etcd.internal.failover.RepairStore;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
@@ -103,9 +104,9 @@ final class LinkObserver {
     return missing == null ? found : missing.addTo(found);
   }
 
-  Connectors skipObservation() {
-    isFenced = true;
-    targetRecord = null;
+  Connectors skipObservation(ClusterState target) {
+    isFenced = target.isPromoted();
+    targetRecord = target.record();
     return Connectors.UNOBSERVED;
   }
 
@@ -305,10 +306,12 @@ final class LinkObserver {
     try {
       return workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE);
     } catch (RsmException e) {
+      String problem =
+          "Cannot read the offsets at %s: %s".formatted(link.to().name(), e.getMessage());
       if (!allowIncomplete) {
-        throw e;
+        throw new DrainFailedException(problem);
       }
-      workers.say("Cannot read the offsets at %s: %s".formatted(link.to().name(), e.getMessage()));
+      workers.say(problem);
       return 0;
     }
   }

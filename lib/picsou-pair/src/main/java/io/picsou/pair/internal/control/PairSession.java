@@ -44,6 +44,8 @@ public final class PairSession implements Operator, AutoCloseable {
   /** Only a command that is killed leaves the lease of {@link #requireTwoClusters} to expire. */
   private static final Duration LEASE_TTL = Duration.ofSeconds(15);
 
+  private static final Duration SLOW_DRAIN = Duration.ofSeconds(15);
+
   private final Pair pair;
   private final PairWorkers workers;
   private final ProgressOutput out;
@@ -90,6 +92,36 @@ public final class PairSession implements Operator, AutoCloseable {
     FirstContact round = new FirstContact();
     pair.sides().forEach(side -> workers.at(side).contact(round));
     contactEtcd();
+  }
+
+  /**
+   * Waits for all workers only as long as for those of a lost side. Call it before {@link
+   * #contactAll}.
+   */
+  public void makeWorkersOptional() {
+    pair.sides().forEach(side -> workers.at(side).retryFor(timeout, /* needed= */ false));
+    limitRequestsTo(ConnectCluster.OPTIONAL_TIMEOUT);
+  }
+
+  /**
+   * Alerts the sink of a promotion without the primary, and offers an alternative if the drain is
+   * slow.
+   */
+  public void beginDrain(PairLink link) throws InterruptedException {
+    drainRequests.sendEarly(
+        link,
+        () ->
+            out.adviseAfter(
+                SLOW_DRAIN,
+                activity ->
+                    "The drain is still %s. To promote %s without the entries that are still in Kafka, interrupt this command, and repeat it with --skip drain."
+                        .formatted(activity, link.to().name())));
+  }
+
+  /** Ends what {@link #beginDrain} has begun. */
+  public void endDrain() {
+    out.cancelAdvice();
+    drainRequests.withdraw();
   }
 
   /** Contacts only the etcd members. */
@@ -317,7 +349,7 @@ public final class PairSession implements Operator, AutoCloseable {
               && reconciler(direction).require(new Goal.Restored(direction.rolesAt(side)));
       return restored ? PairConnectors.find(workers, direction, side) : connectors;
     } catch (RsmException e) {
-      if (!e.retriable() && !side.equals(lost)) {
+      if (!e.retriable() && lost == null) {
         throw e;
       }
       recordOutage(side, e);
@@ -352,6 +384,7 @@ public final class PairSession implements Operator, AutoCloseable {
 
   @Override
   public boolean confirm(String question) {
+    out.cancelAdvice();
     return out.whileMuted(() -> confirmation.test(question));
   }
 

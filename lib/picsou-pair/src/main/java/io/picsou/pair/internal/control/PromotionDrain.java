@@ -6,6 +6,7 @@ import io.picsou.pair.internal.planner.Action.Result;
 import io.picsou.pair.internal.planner.Action.Verdict;
 import io.picsou.pair.internal.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.failover.DrainFailedException;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.failover.Replication.Position;
 import java.util.List;
@@ -84,7 +85,7 @@ final class PromotionDrain {
         && !session.drainRequests().staysQuiet()) {
       return false;
     }
-    session.drainRequests().withdraw();
+    session.endDrain();
     if (result.verdict() == Verdict.REACHED) {
       session.say(
           "%s has applied everything that it has received from %s."
@@ -95,9 +96,7 @@ final class PromotionDrain {
       session.say(result.reason());
       warnOfUnverifiedDrain("--allow-incomplete has accepted its failure");
     } else {
-      throw RsmException.fatal(
-          "%s%nFix that, or add --allow-incomplete to promote %s without these entries."
-              .formatted(result.reason(), link.to().name()));
+      throw new DrainFailedException(result.reason());
     }
     hasReportedDrain = true;
     return true;

@@ -10,6 +10,7 @@ import java.util.Timer;
 import java.util.TimerTask;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 
 /**
  * Prints the lines of a command, and its progress. On a terminal, the progress is one line that
@@ -44,6 +45,11 @@ public final class ProgressOutput implements ProgressListener, AutoCloseable {
   private String activity;
 
   private long percent;
+
+  /** The advice that has not been printed yet, or null. */
+  private Advice advice;
+
+  private record Advice(Duration dueAt, UnaryOperator<String> line) {}
 
   /** One wait, which lasts until it is closed. */
   public final class Waiting implements AutoCloseable {
@@ -138,6 +144,19 @@ public final class ProgressOutput implements ProgressListener, AutoCloseable {
     percent = 100 * done / Math.max(1, total);
   }
 
+  /**
+   * Prints a line once if the command still waits after a delay.
+   *
+   * @param line gets the phrase that says what the command is doing
+   */
+  public synchronized void adviseAfter(Duration delay, UnaryOperator<String> line) {
+    advice = new Advice(time.now().plus(delay), line);
+  }
+
+  public synchronized void cancelAdvice() {
+    advice = null;
+  }
+
   /** Begins a wait within the current step. */
   public synchronized Waiting beginWait() {
     Waiting wait = new Waiting();
@@ -165,6 +184,11 @@ public final class ProgressOutput implements ProgressListener, AutoCloseable {
     String report = activity == null ? step : activity + ": " + percent + "%";
     for (Waiting each : subjects) {
       report = each.subject == null ? report : "waiting for " + each.subject;
+    }
+    boolean waits = activity == null || subjects.stream().anyMatch(each -> each.subject != null);
+    if (!isMuted && waits && advice != null && time.now().compareTo(advice.dueAt()) >= 0) {
+      say(advice.line().apply(report));
+      advice = null;
     }
     if (!isMuted && time.now().minus(printedAt).compareTo(pauseBefore(report)) >= 0) {
       say(INDENT + "[%d s] %s".formatted(time.now().minus(startedAt).toSeconds(), report));

@@ -2,10 +2,12 @@ package io.picsou.rsm.etcd.internal.failover;
 
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
+import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Differences;
 import io.picsou.rsm.etcd.internal.planner.Observation;
 import io.picsou.rsm.etcd.internal.planner.Plan;
 import io.picsou.rsm.etcd.internal.planner.Planner;
+import io.picsou.rsm.etcd.internal.planner.Refusal;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
@@ -92,7 +94,7 @@ public final class Executor {
   }
 
   /** Prints what the operator must know before a promotion from the last observation. */
-  void warnBeforePromotion(Request request) {
+  void warnBeforePromotion(Request request) throws InterruptedException {
     explanations.warning(request, observer.last()).ifPresent(context.operator()::say);
   }
 
@@ -155,6 +157,8 @@ public final class Executor {
     } catch (RepairNeededException e) {
       context.operator().say(e.getMessage());
       return Outcome.STALE;
+    } catch (DrainFailedException e) {
+      throw refusal(e);
     } catch (OwnershipLostException e) {
       timeouts = timeouts.extended();
       context.operator().say("This command has lost its lock, so it checks the clusters again.");
@@ -246,7 +250,12 @@ public final class Executor {
    */
   private List<Step> plan(Request request, boolean drained) throws InterruptedException {
     context.operator().beginStep(Operator.CHECKING);
-    Observation observed = observer.observe(request, drained);
+    Observation observed;
+    try {
+      observed = observer.observe(request, drained);
+    } catch (DrainFailedException e) {
+      throw refusal(e);
+    }
     Plan plan = Planner.plan(observed, request);
     if (!plan.steps().isEmpty() && plan.steps().get(0) instanceof Step.ProveEquality prove) {
       observed = observed.with(context.rejoiner().prove(prove, observed.source()));
@@ -261,5 +270,14 @@ public final class Executor {
           plan.refusal(), explanations.refusal(plan, observed, observer.outage()));
     }
     return plan.steps();
+  }
+
+  private RefusedException refusal(DrainFailedException failure) throws InterruptedException {
+    ClusterState state = observer.store(Side.TARGET).read(null).state();
+    return new RefusedException(
+        Refusal.CANNOT_DRAIN,
+        explanations.undrained(
+            state,
+            failure.getMessage() + System.lineSeparator() + "Fix that, and repeat this command."));
   }
 }

@@ -9,11 +9,14 @@ import io.picsou.rsm.etcd.internal.planner.Observation;
 import io.picsou.rsm.etcd.internal.planner.Plan;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
+import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import io.picsou.rsm.etcd.internal.records.MirrorKeys;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.scan.KeyCount;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
+import java.time.Instant;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -145,35 +148,78 @@ record Explanations(Site source, Site target, Operator operator) {
                   operator.replicateCommand(target, source));
       case NOT_A_STANDBY -> notAStandby(observed);
       case TARGET_OUTDATED ->
-          ("%s was restored from a backup that is older than its link, so it lacks the entries in its"
-                  + " topic. If %s still has its data, run: %s%nTo fill %1$s from the topic instead, back"
-                  + " it up, start its etcd without any data, and repeat this command. To promote it"
-                  + " with the data of the backup, add --allow-incomplete. If it was not restored,"
-                  + " keep its data, and see docs/restores.md#a-restored-or-wiped-standby")
-              .formatted(targetName(), sourceName(), operator.replicateCommand(source, target));
+          (observed.target().checkpoint() != null && observed.target().checkpoint().isIncomplete()
+                  ? incompleteCopy() + System.lineSeparator()
+                  : "")
+              + ("%s was restored from a backup that is older than its link, so it lacks the entries in its"
+                      + " topic. If %s still has its data, run: %s%nTo fill %1$s from the topic instead, back"
+                      + " it up, start its etcd without any data, and repeat this command. To promote it"
+                      + " with the data of the backup, add --allow-incomplete. If it was not restored,"
+                      + " keep its data, and see docs/restores.md#a-restored-or-wiped-standby")
+                  .formatted(targetName(), sourceName(), operator.replicateCommand(source, target));
       case UNAPPLIED_ENTRIES ->
-          ("%s has received entries that it has not applied. %s To promote it without them, add"
-                  + " --allow-incomplete.")
-              .formatted(
-                  targetName(),
-                  observed.forward().atTarget() == Connectors.Presence.BOTH
-                      ? "They may delete its keys, because its source was restored or wiped, and"
-                          + " the connectors may have sent a snapshot of it."
-                      : "To apply them, register its etcd sink again with its former settings.");
+          undrained(
+              observed.target(),
+              "%s has received entries that it has not applied. %s"
+                  .formatted(
+                      targetName(),
+                      observed.forward().atTarget() == Connectors.Presence.BOTH
+                          ? "They may delete its keys, because its source was restored or wiped, and"
+                              + " the connectors may have sent a snapshot of it."
+                          : "To apply them, register its etcd sink again with its former settings."));
       case TARGET_INCOMPLETE ->
-          ("%s is an incomplete copy of %s: a copy of all keys or of a large revision was still in progress, so keys can be"
-                  + " missing or outdated. If %2$s can be recovered, let replication finish."
-                  + " Otherwise add --allow-incomplete.")
-              .formatted(targetName(), sourceName());
+          "%s %sIf %s can be recovered, let replication finish. Otherwise add --allow-incomplete."
+              .formatted(
+                  incompleteCopy(),
+                  observed.forward().equals(Connectors.UNOBSERVED)
+                      ? "Without --skip drain, the entries in its topic may complete it. "
+                      : "",
+                  sourceName());
       case CANNOT_DRAIN ->
-          ("%s. %s may have received entries that it has not applied. Start its workers, or add"
-                  + " --allow-incomplete to promote it without these entries.")
-              .formatted(connectors, targetName());
+          undrained(
+              observed.target(),
+              "%s. %s may have received entries that it has not applied. Start its workers or restore access to them, and repeat this command."
+                  .formatted(connectors.replaceFirst("\\.$", ""), targetName()));
     };
   }
 
+  /**
+   * Explains that entries cannot be drained. An incomplete copy is the worse problem, so it comes
+   * first.
+   */
+  String undrained(ClusterState state, String problem) throws InterruptedException {
+    if (state.checkpoint() == null || state.checkpoint().isIncomplete()) {
+      return "%s%n%s%nTo promote this incomplete copy as it is, add --allow-incomplete."
+          .formatted(incompleteCopy(), problem);
+    }
+    return "%s%n%s To promote it without the entries in its topic, add --skip drain. Unlike --allow-incomplete, that accepts only a complete copy."
+        .formatted(problem, copyAge(state));
+  }
+
+  private String incompleteCopy() throws InterruptedException {
+    long keys = KeyCount.of(target.etcd(), target.replicatedKeys(), 0);
+    return String.format(
+        Locale.ROOT,
+        "%s is an incomplete copy of %s: a copy of all keys or of a large revision was still in progress. It has %,d %s, and any number of keys can be missing or outdated.",
+        targetName(),
+        sourceName(),
+        keys,
+        keys == 1 ? "key" : "keys");
+  }
+
+  private String copyAge(ClusterState state) throws InterruptedException {
+    ByteString key = CopyAge.key(target.config(), state.checkpoint().key());
+    return CopyAge.describe(targetName(), CopyAge.read(target.etcd(), key), Instant.now());
+  }
+
   /** Returns what the operator must know about a promotion that is about to begin. */
-  Optional<String> warning(Request request, Observation observed) {
+  Optional<String> warning(Request request, Observation observed) throws InterruptedException {
+    Checkpoint checkpoint = observed.target().checkpoint();
+    if (request.skipsDrain() && checkpoint != null) {
+      return Optional.of(
+          "warning: The drain is skipped, so entries that are still in Kafka are not applied. "
+              + (checkpoint.isIncomplete() ? incompleteCopy() : copyAge(observed.target())));
+    }
     if (request instanceof Request.Switch
         && observed.source().followsOtherThan(observed.target())) {
       return Optional.of(

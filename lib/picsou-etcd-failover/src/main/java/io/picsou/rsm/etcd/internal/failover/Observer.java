@@ -59,13 +59,19 @@ final class Observer {
             && to.checkpoint() != null
             && from.followsOtherThan(to)
             && liveness.isReplicatedTo(source, from.checkpoint());
-    boolean isFenced = to.role() == Role.PROMOTING && !(request instanceof Request.Replicate);
+    boolean needsOnlyEtcd =
+        request.skipsDrain()
+            || (to.role() == Role.PROMOTING && !(request instanceof Request.Replicate));
     last =
         new Observation(
             from,
             to,
-            isFenced ? replication.skipObservation() : replication.observe(Side.SOURCE, from, to),
-            isFenced ? replication.skipObservation() : replication.observe(Side.TARGET, from, to),
+            needsOnlyEtcd
+                ? replication.skipObservation(to)
+                : replication.observe(Side.SOURCE, from, to),
+            needsOnlyEtcd
+                ? replication.skipObservation(to)
+                : replication.observe(Side.TARGET, from, to),
             null,
             drained,
             upstreamIsLive,

@@ -5,7 +5,10 @@ import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.etcd.internal.client.EtcdErrors;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.failover.RoleStore.StoredRecord;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Request;
@@ -51,8 +54,8 @@ final class Promoter {
   }
 
   /**
-   * Fences the checkpoint, and records its position as the branch point. That point is exact,
-   * because the transaction succeeds only if the checkpoint is unchanged.
+   * Fences the checkpoint, and records its position as the branch point. After a drain, that point
+   * is exact, because the transaction succeeds only if the checkpoint is unchanged.
    *
    * @param reachableSource null if the source is down
    */
@@ -70,20 +73,82 @@ final class Promoter {
         return Outcome.STALE;
       }
       ByteString key = checkpoint == null ? target.checkpointKey() : checkpoint.key();
-      long revision = checkpoint == null ? 0 : checkpoint.revision();
-      long position = checkpoint == null ? 0 : checkpoint.position();
-      if (targetStore.write(
-          target.etcd(),
-          record.withBranch(record.branch().at(revision, position)),
-          List.of(Requests.notWrittenAfter(key, state.revision())),
-          List.of(RoleStore.fenceOperation(key, record)))) {
+      RoleRecord fenced = withBranchAt(record, checkpoint);
+      if (writeFence(key, fenced, fenceConditions(key, state, step.requiresComplete()))) {
         operator.say(
             "Fenced replication to %s, so that the old primary can no longer overwrite its keys."
                 .formatted(target.name()));
-        return Outcome.DONE;
+        return request.skipsDrain() ? correctBranch(fenced, reachableSource) : Outcome.DONE;
       }
     }
     return Outcome.STALE;
+  }
+
+  private static RoleRecord withBranchAt(RoleRecord record, Checkpoint checkpoint) {
+    return record.withBranch(
+        checkpoint == null
+            ? record.branch().at(0, 0)
+            : record.branch().at(checkpoint.revision(), checkpoint.position()));
+  }
+
+  /**
+   * The conditions compare the checkpoint's value, because a mirror or sink that writes old keys
+   * again keeps changing its mod revision.
+   */
+  private List<Compare> fenceConditions(
+      ByteString key, ClusterState state, boolean requiresComplete) throws InterruptedException {
+    List<Compare> unwritten = List.of(Requests.notWrittenAfter(key, state.revision()));
+    if (state.checkpoint() == null) {
+      return unwritten;
+    }
+    List<Compare> conditions = new ArrayList<>();
+    if (!LeaseKeys.isMirror(key) && (requiresComplete || !request.skipsDrain())) {
+      conditions.add(Requests.notWrittenAfter(target.sinkKeys(key).state(), state.revision()));
+    }
+    try {
+      conditions.add(
+          request.skipsDrain()
+              ? Requests.exists(key)
+              : Requests.value(
+                  key,
+                  Compare.CompareResult.EQUAL,
+                  target.etcd().get("reading the checkpoint", key, state.revision()).getValue()));
+      return conditions;
+    } catch (HistoryUnavailableException e) {
+      return unwritten;
+    }
+  }
+
+  private boolean writeFence(ByteString key, RoleRecord record, List<Compare> conditions)
+      throws InterruptedException {
+    try {
+      return targetStore.write(
+          target.etcd(), record, conditions, List.of(RoleStore.fenceOperation(key, record)));
+    } catch (RsmException e) {
+      if (!e.retriable()) {
+        throw e;
+      }
+      throw RsmException.fatal(
+          "etcd of %s has not confirmed the fence (%s). The fence may have taken effect, or may still do so, and replication to %1$s then stops. Repeat this command to finish the promotion."
+              .formatted(
+                  target.name(), e.getCause() == null ? "no response" : EtcdErrors.reason(e)));
+    }
+  }
+
+  /**
+   * Without a drain, the sink may apply entries up to the moment of the fence. If the branch point
+   * stays too early, a failback only saves more keys to its rescue file.
+   */
+  private Outcome correctBranch(RoleRecord fenced, Site reachableSource)
+      throws InterruptedException {
+    try {
+      RoleRecord exact =
+          withBranchAt(fenced, targetStore.readBeforeLastWrite(reachableSource).checkpoint());
+      return Outcome.doneIf(
+          exact.equals(fenced) || targetStore.write(target.etcd(), exact, List.of(), List.of()));
+    } catch (HistoryUnavailableException e) {
+      return Outcome.DONE;
+    }
   }
 
   /**
@@ -121,6 +186,19 @@ final class Promoter {
 
   /** Prepares the fenced target for clients, and records it as the primary. It may be repeated. */
   Outcome finish() throws InterruptedException {
+    try {
+      return prepareAndRecord();
+    } catch (RsmException e) {
+      if (e.retriable()) {
+        operator.say(
+            "Replication to %s is fenced, but its promotion is not finished. Repeat this command when etcd responds again."
+                .formatted(target.name()));
+      }
+      throw e;
+    }
+  }
+
+  private Outcome prepareAndRecord() throws InterruptedException {
     if (!tryOwn()) {
       return Outcome.STALE;
     }

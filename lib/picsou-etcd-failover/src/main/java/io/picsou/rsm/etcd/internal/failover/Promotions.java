@@ -126,11 +126,13 @@ public final class Promotions {
   }
 
   /** Asks the operator only once, even if a request is planned again. */
-  private void confirm(Request request, List<Executor> affected) {
+  private void confirm(Request request, List<Executor> affected) throws InterruptedException {
     if (confirmed || affected.isEmpty()) {
       return;
     }
-    affected.forEach(each -> each.warnBeforePromotion(request));
+    for (Executor each : affected) {
+      each.warnBeforePromotion(request);
+    }
     if (request instanceof Request.Switch) {
       operator.say("Stop all clients of %s now.".formatted(affected.get(0).source().name()));
     } else {

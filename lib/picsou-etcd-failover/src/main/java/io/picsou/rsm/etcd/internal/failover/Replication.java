@@ -109,9 +109,10 @@ public interface Replication {
   }
 
   /**
-   * Replaces {@link #observe} for a promotion that has fenced replication. It contacts no server.
+   * Replaces {@link #observe} for a promotion that has fenced replication, or that skips the drain.
+   * It contacts no server.
    */
-  default Connectors skipObservation() {
+  default Connectors skipObservation(ClusterState target) {
     return Connectors.UNMANAGED;
   }
 

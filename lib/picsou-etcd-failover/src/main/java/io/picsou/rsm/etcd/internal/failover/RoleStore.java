@@ -100,6 +100,11 @@ final class RoleStore {
     }
   }
 
+  /** Reads the site as it was just before this store's last write. */
+  ClusterState readBeforeLastWrite(Site peer) throws InterruptedException {
+    return readAt(header(site).toBuilder().setRevision(observedRevision - 1).build(), peer).state();
+  }
+
   /**
    * Reads the cluster ID and the current revision. The request names a key that the site's etcd
    * user needs access to in any case.

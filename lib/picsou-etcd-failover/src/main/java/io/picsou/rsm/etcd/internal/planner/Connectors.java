@@ -45,7 +45,10 @@ public record Connectors(
       new Connectors(
           Presence.UNMANAGED, Presence.UNMANAGED, "", 0, false, Backlog.UNKNOWN, "", false);
 
-  /** The observation of a promotion after its fence, which must not wait for any worker. */
+  /**
+   * The observation of a promotion after its fence or without a drain, which must not wait for any
+   * worker.
+   */
   public static final Connectors UNOBSERVED =
       new Connectors(
           Presence.UNOBSERVED, Presence.UNOBSERVED, "", 0, false, Backlog.UNKNOWN, "", false);

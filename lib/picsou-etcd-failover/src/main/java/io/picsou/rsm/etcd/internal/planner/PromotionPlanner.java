@@ -207,11 +207,11 @@ final class PromotionPlanner {
   }
 
   /**
-   * Returns whether the sink overwrites the target's own keys, and no snapshot is known to have
+   * Returns whether the sink may overwrite the target's own keys, and no snapshot is known to have
    * finished that.
    */
   private boolean mayStillBeReplacing() {
-    return connectors.replacing()
+    return (connectors.replacing() || connectors.equals(Connectors.UNOBSERVED))
         && !target.checkpoint().link().isKnown()
         && target.checkpoint().completeness() != Checkpoint.Completeness.COMPLETE;
   }

@@ -2,6 +2,11 @@ package io.picsou.rsm.etcd.internal.planner;
 
 /** What the operator asks for. */
 public sealed interface Request {
+  /** See {@link PromoteLost}. */
+  default boolean skipsDrain() {
+    return false;
+  }
+
   /**
    * Makes the target a standby of the source, or resumes replication to it.
    *
@@ -18,8 +23,13 @@ public sealed interface Request {
    * Promotes the target without the source.
    *
    * @param allowIncomplete whether to promote an incomplete copy, or one with unapplied entries
+   * @param skipsDrain whether to leave the entries in transit unapplied, without asking any worker
    */
-  record PromoteLost(boolean allowIncomplete) implements Request {}
+  record PromoteLost(boolean allowIncomplete, boolean skipsDrain) implements Request {
+    public PromoteLost(boolean allowIncomplete) {
+      this(allowIncomplete, false);
+    }
+  }
 
   /** Which writes in the target may be saved to a rescue file and overwritten. */
   enum Consent {

@@ -6,6 +6,8 @@ import java.util.stream.Collectors;
 
 /** A part of a promotion that the operator may leave out, by the option {@code --skip}. */
 public enum Skip {
+  /** Applying the entries that are still in Kafka, which needs the workers. */
+  DRAIN("Entries that are still in Kafka are then lost."),
   /** Restoring the creation order of leased keys. */
   ORDER("Locks and elections may then change their order."),
   /** Attaching keys to leases. */
