@@ -106,6 +106,12 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- For the fixture SlowDisk. -->
+    <dependency>
+      <groupId>net.java.dev.jna</groupId>
+      <artifactId>jna</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- etcd clusters. -->
     <dependency>
       <groupId>io.picsou</groupId>

@@ -15,6 +15,7 @@ import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.internal.failover.RepairStore;
 import io.picsou.rsm.etcd.internal.timeline.DivergedException;
 import io.picsou.rsm.etcd.internal.timeline.HistoryGuard;
+import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -203,7 +204,11 @@ class GoldenRecordsIT {
 
       assertThat(awaitsDeployment).containsExactly(true, false);
       assertThat(RepairStore.hasUnusedTopic(standby.site(), Samples.LINK_ID)).isTrue();
-      assertThat(standby.floor().read(standby.etcd())).isEqualTo(1);
+      assertThat(
+              standby
+                  .floor()
+                  .read(standby.etcd(), ReservedKeys.of(standby.site().config().appliedPrefix())))
+          .isEqualTo(1);
     }
   }
 

@@ -10,6 +10,7 @@ import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.LogCopy;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -527,6 +528,52 @@ class PromoteCommandIT {
         assertThat(picsou(0, "promote", to.endpoints(), "--source", from.endpoints()))
             .contains("primary in epoch " + epoch);
       }
+    }
+  }
+
+  @Tag("slow")
+  @Test
+  void eachLostOwnershipDoublesTheTtlOfTheNextOne() {
+    clientA.put(LEASED, "held", clientA.grant(900));
+    mirror(0, a, b);
+    String owner =
+        LeaseKeys.of(EtcdClient.bytes("picsou/mirror/" + PREFIX), "")
+            .promotion("owner")
+            .toStringUtf8();
+    List<Long> ttls = new ArrayList<>();
+    Consumer<String> endOwnership =
+        line -> {
+          if (line.startsWith("Verified") && ttls.size() < 3) {
+            long lease = clientB.get(owner).getLease();
+            ttls.add(clientB.grantedTtl(lease));
+            clientB.revoke(lease);
+          }
+        };
+    assertThat(picsou(endOwnership, 0, "promote", "--lost", b))
+        .containsOnlyOnce("Restored 1 lease")
+        .containsOnlyOnce("Raised the revision");
+    assertThat(ttls).containsExactly(5L, 10L, 20L);
+  }
+
+  @Tag("slow")
+  @Test
+  void aFenceWithoutAResponseMayHaveTakenEffect() {
+    try (EtcdCluster standby =
+        EtcdCluster.startOnSlowDisks(directory.resolve("slow"), 1, Duration.ZERO, Map.of())) {
+      mirror(0, a, standby.endpoints());
+      Consumer<String> stall =
+          line -> {
+            if (line.contains("Any later writes")) {
+              standby.disk(0).stall();
+            }
+          };
+      long start = System.nanoTime();
+      assertThat(picsou(stall, 1, "promote", "--lost", standby.endpoints(), "--give-up=22"))
+          .contains("The fence may have taken effect")
+          .doesNotContain("nothing is lost");
+      assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofSeconds(22));
+      standby.disk(0).recover();
+      assertThat(picsou(0, "promote", "--lost", standby.endpoints())).contains("Clients may write");
     }
   }
 }

@@ -77,6 +77,7 @@ final class StartCommand implements Callable<Integer> {
         executor.dryRun(request);
       } else {
         executor.run(request);
+        executor.awaitRewrite();
         executor.recommendBump();
       }
     }

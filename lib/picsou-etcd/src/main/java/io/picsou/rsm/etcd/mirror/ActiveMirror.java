@@ -356,8 +356,16 @@ final class ActiveMirror implements AutoCloseable {
           recordDigest(prefetcher);
         }
         maintainTarget();
+        if (goal == Long.MAX_VALUE && checkpoint.complete()) {
+          rewriteOldKeys(/* toEnd= */ false);
+        }
       }
     }
+  }
+
+  /** See {@link MirrorWriter#rewriteOldKeys}. */
+  void rewriteOldKeys(boolean toEnd) throws InterruptedException {
+    target.rewriteOldKeys(sourceRevision(), toEnd);
   }
 
   /** Updates the evidence. It also detects a restore that a proxy hides from the watch. */

@@ -349,6 +349,9 @@ public final class Mirror implements AutoCloseable {
     try (ActiveMirror active =
         new ActiveMirror(settings, context, source, writer, gate, leaderLease)) {
       active.run(goal, newCopy);
+      if (!options.catchUpOnly()) {
+        active.rewriteOldKeys(/* toEnd= */ true);
+      }
       if (active.hasComparedAllKeys()) {
         return true;
       }

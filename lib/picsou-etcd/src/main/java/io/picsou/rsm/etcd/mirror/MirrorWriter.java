@@ -8,12 +8,16 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.internal.history.MirrorHistory;
 import io.picsou.rsm.etcd.internal.lease.LeaseLedger;
+import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.internal.records.RevisionFloor;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.rewrite.OldKeyRewriter;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
+import io.picsou.rsm.etcd.internal.write.TooLargeException;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyText;
@@ -48,6 +52,7 @@ final class MirrorWriter implements AutoCloseable {
   private final KeyRange range;
   private final KeyIntervals scope;
   private final CheckpointedWriter writer;
+  private final OldKeyRewriter oldKeys;
   private MirrorCheckpoint checkpoint;
   private MirrorHistory history = MirrorHistory.NONE;
   private String storedHistory = "";
@@ -65,6 +70,14 @@ final class MirrorWriter implements AutoCloseable {
             range.stateKeys().scanned(),
             scope,
             HISTORY_TIMEOUT);
+    this.oldKeys =
+        new OldKeyRewriter(
+            new RewriteHost(),
+            cluster,
+            end.config(),
+            writer,
+            range.stateKeys().rewrite(),
+            context::log);
   }
 
   /** Returns the checkpoint as last read or written, or null if there is none. */
@@ -274,6 +287,58 @@ final class MirrorWriter implements AutoCloseable {
       storedHistory = evidence;
     }
     return outcome;
+  }
+
+  /** Writes the old keys of a bumped target again, either for a moment or to the end. */
+  void rewriteOldKeys(long sourceRevision, boolean toEnd) throws InterruptedException {
+    RevisionGap gap = new RevisionGap(sourceRevision, revision());
+    try {
+      if (toEnd) {
+        oldKeys.runToEnd(gap);
+      } else {
+        oldKeys.runSlice(gap);
+      }
+    } catch (ForeignKeysException e) {
+      throw e;
+    } catch (RsmException e) {
+      // This work only saves time, so it must not stop the mirror.
+      context.log("warning: writing old keys again has failed: " + e.getMessage());
+    }
+  }
+
+  private final class RewriteHost implements OldKeyRewriter.Host {
+    @Override
+    public RevisionFloor floor() {
+      return new RevisionFloor(range.stateKeys().floor(), scope);
+    }
+
+    @Override
+    public boolean prepare() throws InterruptedException {
+      context.checkStopped();
+      failOnForeignWrites();
+      return checkpoint.complete() && !checkpoint.partial();
+    }
+
+    @Override
+    public boolean mayBeForeign(Page.Item key) {
+      return !range.containsSuffix(key.suffix().substring(range.toPrefix().size()));
+    }
+
+    @Override
+    public Outcome write(ChangeSet changes, List<Compare> conditions, List<RequestOp> operations)
+        throws InterruptedException, TooLargeException {
+      Outcome outcome =
+          writer.tryWrite(
+              "writing old keys again",
+              writer.checkpoint().getValue(),
+              changes,
+              conditions,
+              operations);
+      if (outcome == Outcome.MOVED) {
+        throw new TakenOverException();
+      }
+      return outcome;
+    }
   }
 
   /** Returns the target's revision in the last response. */

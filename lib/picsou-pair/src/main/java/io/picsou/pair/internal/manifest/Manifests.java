@@ -11,6 +11,7 @@ import java.nio.file.InvalidPathException;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +119,9 @@ public record Manifests(Path directory, ManifestFormat format, String cluster) {
             ? Files.createTempFile(directory, ".picsou", ".tmp")
             : Files.createFile(directory.resolve(".picsou" + UUID.randomUUID() + ".tmp"));
     try {
-      Files.write(temporary, text);
+      // Otherwise a power loss could leave an empty file, which a deployment would take for a
+      // deletion.
+      Files.write(temporary, text, StandardOpenOption.WRITE, StandardOpenOption.DSYNC);
       Files.move(temporary, file, StandardCopyOption.ATOMIC_MOVE);
       return true;
     } finally {

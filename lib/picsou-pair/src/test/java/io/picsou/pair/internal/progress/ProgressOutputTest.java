@@ -97,4 +97,22 @@ class ProgressOutputTest {
   private static String screen(StringWriter written) {
     return written.toString().replaceAll("[^\n]*\r\033\\[K|\033\\[\\?7[lh]", "");
   }
+
+  @Test
+  void advisesOnceDuringALongWaitButNotDuringWork() {
+    out.adviseAfter(Duration.ofSeconds(15), activity -> "Still " + activity);
+    out.onProgress("reading keys", 1, 3);
+    pass(20);
+    try (ProgressOutput.Waiting wait = out.beginWait()) {
+      wait.set("the sink");
+      pass(20);
+      out.adviseAfter(Duration.ofSeconds(15), activity -> "Still there");
+      pass(14);
+      out.cancelAdvice();
+      pass(20);
+    }
+    assertThat(lines)
+        .filteredOn(line -> line.startsWith("Still"))
+        .containsExactly("Still waiting for the sink");
+  }
 }

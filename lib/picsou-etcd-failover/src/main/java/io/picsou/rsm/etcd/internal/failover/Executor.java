@@ -109,10 +109,22 @@ public final class Executor {
     return runWhile(request, step -> true);
   }
 
+  /**
+   * Waits for the sink to write the old keys again, if the standby of the last {@link #run} was
+   * bumped.
+   */
+  public void awaitRewrite() throws InterruptedException {
+    new RewriteWait(target(), context.operator()).run(gap());
+  }
+
+  private RevisionGap gap() {
+    return new RevisionGap(
+        observer.last().source().revision(), observer.last().target().revision());
+  }
+
   /** Recommends a bump if the standby of the last {@link #run} needs one before a promotion. */
   public void recommendBump() {
-    Observation observed = observer.last();
-    RevisionGap gap = new RevisionGap(observed.source().revision(), observed.target().revision());
+    RevisionGap gap = gap();
     if (!gap.isClosable()) {
       context
           .operator()

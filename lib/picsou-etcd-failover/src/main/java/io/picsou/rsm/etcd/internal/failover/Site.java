@@ -118,23 +118,20 @@ public record Site(
     return isMirror() ? new MirrorKeys(root).scanned() : sinkKeys().scanned();
   }
 
-  private RevisionFloor floor(KeyIntervals keys) {
-    return new RevisionFloor(isMirror() ? new MirrorKeys(root).floor() : sinkKeys().floor(), keys);
+  private RevisionFloor floor() {
+    return new RevisionFloor(
+        isMirror() ? new MirrorKeys(root).floor() : sinkKeys().floor(), replicatedKeys());
   }
 
-  /**
-   * Reads the {@link RevisionFloor}. A sink does not know the scope, so it records one for all
-   * keys.
-   */
+  /** Reads the {@link RevisionFloor}. */
   long readFloor() throws InterruptedException {
-    long floor = floor(replicatedKeys()).read(etcd);
-    return floor > 0 ? floor : floor(withScope(Scope.ALL).replicatedKeys()).read(etcd);
+    return floor().read(etcd, reserved());
   }
 
   /** Records a {@link RevisionFloor} if it is the first one above the revision of the source. */
   void recordFloor(long floor, long sourceRevision) throws InterruptedException {
     if (floor > sourceRevision && readFloor() <= sourceRevision) {
-      floor(replicatedKeys()).write(etcd, floor);
+      floor().write(etcd, floor);
     }
   }
 

@@ -93,7 +93,7 @@ final class Readiness {
   static String staleComparisons(String obstacle) {
     return ("warning: A comparison with a mod revision of the old primary is not guaranteed to"
             + " fail, because %s. Restart the clients that cache mod revisions. To avoid that, bump"
-            + " a standby's revision while it is empty.")
+            + " a standby's revision, and let replication write its old keys again.")
         .formatted(obstacle);
   }
 

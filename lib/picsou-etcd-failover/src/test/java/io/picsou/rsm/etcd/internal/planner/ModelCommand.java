@@ -133,12 +133,16 @@ final class ModelCommand {
     return new Observation(
         namesSource ? pair.observe(from, prefix) : ClusterState.UNREACHABLE,
         pair.observe(1 - from, prefix),
-        managesConnectors ? pair.observeConnectors(from) : Connectors.UNMANAGED,
-        managesConnectors ? pair.observeConnectors(1 - from) : Connectors.UNMANAGED,
+        managesConnectors ? connectors(from) : Connectors.UNMANAGED,
+        managesConnectors ? connectors(1 - from) : Connectors.UNMANAGED,
         null,
         drained,
         /* upstreamIsLive= */ false,
         "id" + pair.ids);
+  }
+
+  private Connectors connectors(int reader) {
+    return request.skipsDrain() ? Connectors.UNOBSERVED : pair.observeConnectors(reader);
   }
 
   /** Returns false if the step fails. */

@@ -235,6 +235,9 @@ class PlannerModelTest {
       requests.add(replicate(Consent.LOST, 0));
     }
     requests.forEach(request -> command(node, from, request, SCOPE, true));
+    if (pair.connectors) {
+      command(node, from, new Request.PromoteLost(false, /* skipsDrain= */ true), SCOPE, true);
+    }
     for (Request request : List.of(new Request.Switch(), LOST, LOST_INCOMPLETE)) {
       command(node, from, request, SCOPE, true);
       if (pair.connectors) {

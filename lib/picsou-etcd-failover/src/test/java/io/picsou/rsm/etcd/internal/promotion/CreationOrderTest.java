@@ -6,9 +6,12 @@ import com.google.common.collect.Iterables;
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -100,5 +103,66 @@ class CreationOrderTest {
     RecordedLeases leases = RecordedLeases.of(keys, Map.of(1L, 20L, 99L, 5L), 0, List.of());
     assertThat(leases.ttls()).isEqualTo(Map.of(1L, 20L, 2L, 20L, 3L, 60L));
     assertThat(leases.estimated()).isEqualTo(2);
+  }
+
+  @Test
+  void theOrderSurvivesInterruptionsAndExpiries() {
+    Random random = new Random(Long.getLong("picsou.seed", 1));
+    for (int run = 0; run < 200; run++) {
+      List<LeasedKey> keys = new ArrayList<>();
+      int count = random.nextBoolean() ? 12 : CreationOrder.FEW_KEYS + 1;
+      for (int i = 0; i < count; i++) {
+        keys.add(key(i % (count / 4) + "/" + i, i + 1, random.nextInt(8) == 0 ? 1 : i + 1));
+      }
+      for (int attempt = 1; attempt < 4; attempt++) {
+        promote(keys, attempt * 1_000, random.nextInt(2 * count), random);
+        keys.replaceAll(
+            key ->
+                key.state() == LeasedKey.State.ATTACHED && random.nextInt(5) == 0
+                    ? changed(key, LeasedKey.State.PENDING, 0)
+                    : key);
+      }
+      promote(keys, 4_000, Integer.MAX_VALUE, random);
+      Map<ByteString, Long> latest = new HashMap<>();
+      for (LeasedKey key : keys) {
+        assertThat(key.createRevision())
+            .as("%s in run %d", key, run)
+            .isGreaterThan(latest.getOrDefault(key.directory(), 0L));
+        latest.put(key.directory(), key.createRevision());
+      }
+    }
+  }
+
+  /** Makes the first writes of an attempt. A key's index is one less than its lease ID. */
+  private static void promote(List<LeasedKey> keys, long firstRevision, int writes, Random random) {
+    Consumer<LeasedKey> store = key -> keys.set((int) key.lease().id() - 1, key);
+    CreationOrder.createdTooEarly(keys).forEach(key -> store.accept(key.asPending()));
+    CreationOrder order =
+        CreationOrder.of(
+            keys.stream().filter(key -> key.state() != LeasedKey.State.ATTACHED).toList(),
+            keys.size(),
+            key -> 60);
+    List<LeasedKey> results = new ArrayList<>();
+    order.toDelete().forEach(key -> results.add(changed(key, LeasedKey.State.PENDING, 0)));
+    Collections.shuffle(results, random);
+    long revision = firstRevision;
+    for (CreationOrder.Round round : order.rounds()) {
+      int from = results.size();
+      for (LeasedKey key : round.keys()) {
+        boolean exists = round.write() == CreationOrder.Write.ATTACH;
+        results.add(
+            changed(
+                key,
+                exists || random.nextBoolean() ? LeasedKey.State.ATTACHED : LeasedKey.State.CREATED,
+                exists ? key.createRevision() : revision));
+      }
+      Collections.shuffle(results.subList(from, results.size()), random);
+      revision++;
+    }
+    results.stream().limit(writes).forEach(store);
+  }
+
+  private static LeasedKey changed(LeasedKey key, LeasedKey.State state, long revision) {
+    return new LeasedKey(key.key(), state, null, 0, 0, key.lease(), revision, revision, 0);
   }
 }

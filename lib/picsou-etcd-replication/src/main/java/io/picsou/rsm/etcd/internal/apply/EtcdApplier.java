@@ -1,6 +1,8 @@
 package io.picsou.rsm.etcd.internal.apply;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.RequestOp;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
@@ -16,13 +18,16 @@ import io.picsou.rsm.etcd.internal.conflict.TwoWayConflictResolver;
 import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
 import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.PartialEntry;
 import io.picsou.rsm.etcd.internal.records.RevisionFloor;
+import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.rewrite.OldKeyRewriter;
 import io.picsou.rsm.etcd.internal.scan.KeyCount;
 import io.picsou.rsm.etcd.internal.timeline.DivergedException;
 import io.picsou.rsm.etcd.internal.timeline.HistoryGuard;
@@ -33,9 +38,11 @@ import io.picsou.rsm.etcd.internal.write.IdleCheckpointTimer;
 import io.picsou.rsm.etcd.internal.write.LinkGuard;
 import io.picsou.rsm.etcd.internal.write.TooLargeException;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -108,6 +115,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private final TwoWayConflictResolver conflictResolver;
   private final SinkReadiness readiness;
   private final RevisionFloor floor;
+  private final OldKeyRewriter oldKeys;
   private final IdleCheckpointTimer idleTimer =
       new IdleCheckpointTimer(Duration.ofSeconds(1), Duration.ofHours(1));
 
@@ -123,6 +131,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private long yieldedSequence;
 
   private boolean hasReadLeases;
+
+  /** Whether the caller has to repeat {@link #apply}, whose request may still be in flight. */
+  private boolean isApplying;
 
   /** The revision of the target at which {@link #recordFloor} has last counted its keys. */
   private long countedRevision;
@@ -170,6 +181,14 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     this.conflictResolver =
         new TwoWayConflictResolver(target, checkpoint, rsmId, maxTxnOps, txnBytes);
     this.readiness = new SinkReadiness(config, rsmId);
+    this.oldKeys =
+        new OldKeyRewriter(
+            new RewriteHost(sinkKeys, reserved),
+            target,
+            config,
+            writer,
+            sinkKeys.rewrite(),
+            line -> LOG.info("etcd {}, log {}: {}", target, rsmId, line));
   }
 
   /**
@@ -223,11 +242,13 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     if (applied == UNKNOWN) {
       readCheckpoint();
     }
+    isApplying = true;
     for (Entry entry : frame.entries()) {
       if (entry.sequence() > position()) {
         accept(entry);
       }
     }
+    isApplying = false;
   }
 
   /** Returns the last sequence number that is applied or pending. */
@@ -351,9 +372,10 @@ public final class EtcdApplier implements StandbyApplier.Shared {
    * earlier writes. One read is enough for a batch, which never spans a snapshot chunk.
    */
   private boolean acceptsHeartbeat() throws InterruptedException {
-    if (pending.changes().leases().hasFact(SourceFact.TIME)) {
-      return true;
-    }
+    return pending.changes().leases().hasFact(SourceFact.TIME) || isComplete();
+  }
+
+  private boolean isComplete() throws InterruptedException {
     ByteString state = target.get("reading the state of the copy", stateKey, 0).getValue();
     return PartialEntry.State.of(state) != PartialEntry.State.INCOMPLETE;
   }
@@ -503,6 +525,85 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     }
     deleteStaleLeases();
     readiness.update(writer.cachedLeases(), applied(), writer.revision());
+  }
+
+  @Override
+  public void rewriteOldKeys() throws InterruptedException {
+    if (!link.isKnown()
+        || applied <= 0
+        || isApplying
+        || !new RevisionGap(1, writer.revision()).isBumped()) {
+      return;
+    }
+    long writtenAt = progress();
+    try {
+      long shift =
+          Objects.requireNonNullElse(writer.leases().fact(SourceFact.SHIFT), -link.baseRevision());
+      oldKeys.runSlice(new RevisionGap(SourceFact.revisionOf(applied, shift), writer.revision()));
+    } catch (UnansweredException e) {
+      LOG.debug("etcd {}: writing old keys again is delayed: {}", target, e.getMessage());
+    } catch (RsmException e) {
+      // This work only saves time, so it must not keep the sink from its entries.
+      LOG.warn(
+          "etcd {}: writing old keys again has failed, and is retried: {}", target, e.getMessage());
+    }
+    if (progress() != writtenAt) {
+      updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), position());
+    }
+  }
+
+  /** Only the role record of a pair shows that the target is a standby, and which keys it gets. */
+  private final class RewriteHost implements OldKeyRewriter.Host {
+    private final SinkKeys keys;
+    private final ReservedKeys reserved;
+
+    RewriteHost(SinkKeys keys, ReservedKeys reserved) {
+      this.keys = keys;
+      this.reserved = reserved;
+    }
+
+    @Override
+    public RevisionFloor floor() throws InterruptedException {
+      try {
+        RoleRecord role =
+            RoleRecord.parse(
+                target.get("reading the role record", keys.role(), 0).getValue().toStringUtf8());
+        return role.role() == RoleRecord.Role.STANDBY
+            ? new RevisionFloor(keys.floor(), role.scope().keys().without(reserved.prefixes()))
+            : null;
+      } catch (IllegalArgumentException e) {
+        return null;
+      }
+    }
+
+    @Override
+    public boolean prepare() throws InterruptedException {
+      if (overtaken || SinkCheckpoint.sequence(writer.checkpoint()) != applied) {
+        return false;
+      }
+      flush();
+      foreignKeys.refresh();
+      return !overtaken && isComplete();
+    }
+
+    @Override
+    public boolean mayBeForeign(Page.Item key) {
+      return foreignKeys.mayBeForeign(key);
+    }
+
+    @Override
+    public Outcome write(ChangeSet changes, List<Compare> conditions, List<RequestOp> operations)
+        throws InterruptedException, TooLargeException {
+      Outcome outcome =
+          foreignKeys.tryWrite(
+              "writing old keys again",
+              writer.checkpoint().getValue(),
+              changes,
+              conditions,
+              operations);
+      overtaken |= outcome == Outcome.MOVED;
+      return outcome;
+    }
   }
 
   /** Deletes the lease records that earlier transactions had no room for. */

@@ -53,6 +53,9 @@ public final class StandbyApplier implements EntryApplier {
 
     /** Returns the last pending entry whose steps another applier has begun, or 0. */
     long yieldedSequence();
+
+    /** Spends a moment on the old keys of a bumped standby. Only the active applier does that. */
+    default void rewriteOldKeys() throws InterruptedException {}
   }
 
   private final Shared applier;
@@ -200,6 +203,9 @@ public final class StandbyApplier implements EntryApplier {
     awaitActiveApplier(applier.yieldedSequence());
     try {
       applier.keepUp();
+      if (active) {
+        applier.rewriteOldKeys();
+      }
     } finally {
       standByIfOvertaken();
     }

@@ -175,14 +175,24 @@ public final class ForeignKeyGuard {
    */
   public boolean mustKeep(Page.Item targetKey) {
     ByteString key = targetKey.suffix();
-    long revision = targetKey.revision();
+
     if (mayOverwrite() || foreignKeys == null) {
       return false;
     }
-    if (revision > adoptedRevision && revision < writer.checkpoint().getCreateRevision()) {
+    if (precedesLog(targetKey)) {
       dirty |= foreignKeys.add(key);
     }
     return foreignKeys.contains(key);
+  }
+
+  private boolean precedesLog(Page.Item targetKey) {
+    return targetKey.revision() > adoptedRevision
+        && targetKey.revision() < writer.checkpoint().getCreateRevision();
+  }
+
+  /** Returns whether a key may belong to another client. Call {@link #refresh} first. */
+  public boolean mayBeForeign(Page.Item targetKey) {
+    return precedesLog(targetKey) || foreignKeys.contains(targetKey.suffix());
   }
 
   /** Brings the set up to date. Returns true if there were new foreign writes. */

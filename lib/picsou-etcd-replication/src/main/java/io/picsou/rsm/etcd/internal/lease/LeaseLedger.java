@@ -64,6 +64,11 @@ public final class LeaseLedger {
     return leaseByKey.containsKey(key);
   }
 
+  /** Returns whether no key has a lease record. */
+  public boolean isEmpty() {
+    return leaseByKey.isEmpty();
+  }
+
   /** Returns whether there are stale records to delete. */
   public boolean hasGarbage() {
     return !garbage.isEmpty();

@@ -20,6 +20,24 @@ public record RevisionGap(long source, long standby) {
    */
   public static final long BUMP = 1_000_000_000_000L;
 
+  /** A standby that is this far ahead of its source was bumped. */
+  private static final long MIN_LEAD = 100_000_000;
+
+  /** Returns whether the standby is far ahead of its source. */
+  public boolean isBumped() {
+    return source > 0 && standby - source >= MIN_LEAD;
+  }
+
+  /** Returns a revision between those before and those after the standby's bump. */
+  public long midpoint() {
+    return source + (standby - source) / 2;
+  }
+
+  /** Returns whether a revision floor will stay above the source for a long time. */
+  public boolean isCoveredBy(long floor) {
+    return floor - source >= MIN_LEAD / 4;
+  }
+
   /** Returns the size of the gap, or 0 if the standby is ahead. */
   public long size() {
     return Math.max(0, source - standby);

@@ -47,6 +47,11 @@ public record MirrorKeys(ByteString prefix) {
     return directory("floor/").concat(prefix);
   }
 
+  /** Returns the key of the {@link RewriteRecord}. */
+  public ByteString rewrite() {
+    return directory("rewrite/").concat(prefix);
+  }
+
   private static ByteString directory(String name) {
     return ReservedKeys.MIRRORS.concat(ByteString.copyFromUtf8("picsou/" + name));
   }

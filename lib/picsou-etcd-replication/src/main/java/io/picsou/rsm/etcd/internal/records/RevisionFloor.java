@@ -2,10 +2,12 @@ package io.picsou.rsm.etcd.internal.records;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,18 +26,27 @@ public record RevisionFloor(ByteString key, KeyIntervals keys) {
 
   /** Stores a floor, unless the user may not write its key. */
   public void write(EtcdCaller etcd, long floor) throws InterruptedException {
-    TxnRequest put = Requests.txn(List.of(Requests.put(key, encode(floor))));
+    TxnRequest put = Requests.txn(List.of(put(floor)));
     Requests.ifAllowed(() -> etcd.call("recording the revision floor", put));
+  }
+
+  /** Returns the operation that stores a floor. */
+  public RequestOp put(long floor) {
+    return Requests.put(key, encode(floor));
   }
 
   ByteString encode(long floor) {
     return ByteString.copyFromUtf8("v1 keys=" + keys.digest() + " above=" + floor);
   }
 
-  /** Reads the floor, which is 0 if none is recorded. */
-  public long read(EtcdCaller etcd) throws InterruptedException {
+  /**
+   * Reads the floor, which is 0 if none is recorded. A floor for all keys but the reserved ones
+   * applies to any range.
+   */
+  public long read(EtcdCaller etcd, ReservedKeys reserved) throws InterruptedException {
     KeyValue stored = Requests.ifAllowed(() -> etcd.get("reading the revision floor", key, 0));
-    return stored == null ? 0 : parse(stored);
+    RevisionFloor ofAllKeys = new RevisionFloor(key, KeyIntervals.ALL.without(reserved.prefixes()));
+    return stored == null ? 0 : Math.max(parse(stored), ofAllKeys.parse(stored));
   }
 
   long parse(KeyValue stored) {

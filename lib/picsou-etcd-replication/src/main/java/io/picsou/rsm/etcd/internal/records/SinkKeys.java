@@ -190,6 +190,11 @@ public record SinkKeys(String prefix, String log) {
     return key("floor/");
   }
 
+  /** Returns the key of the {@link RewriteRecord}. */
+  public ByteString rewrite() {
+    return key("rewrite/");
+  }
+
   private ByteString key(String kind) {
     return ByteString.copyFromUtf8(prefix + kind + log);
   }

@@ -10,6 +10,7 @@ import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,7 +29,19 @@ public final class ChangeSet {
   private final Map<ByteString, ByteString> values = new LinkedHashMap<>();
 
   private final LeaseChanges leases = new LeaseChanges();
+  private final List<ByteString> rewritten = new ArrayList<>();
   private long bytes;
+
+  /**
+   * Returns changes that only write existing keys again as they are. They cannot be combined with
+   * others.
+   */
+  public static ChangeSet rewriting(List<ByteString> keys) {
+    ChangeSet changes = new ChangeSet();
+    changes.rewritten.addAll(keys);
+    keys.forEach(key -> changes.bytes += bytes(key, null));
+    return changes;
+  }
 
   public boolean isEmpty() {
     return values.isEmpty() && leases.isEmpty();
@@ -154,7 +167,15 @@ public final class ChangeSet {
     return requests;
   }
 
+  /** Returns all keys that the {@link #operations} write. */
+  Collection<ByteString> writtenKeys() {
+    return rewritten.isEmpty() ? keys() : rewritten;
+  }
+
   List<RequestOp> operations() {
+    if (!rewritten.isEmpty()) {
+      return rewritten.stream().map(Requests::rewrite).toList();
+    }
     return values.entrySet().stream()
         .map(each -> Requests.putOrDelete(each.getKey(), each.getValue()))
         .toList();

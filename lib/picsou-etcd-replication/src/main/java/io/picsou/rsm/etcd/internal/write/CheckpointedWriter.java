@@ -258,6 +258,10 @@ public final class CheckpointedWriter implements AutoCloseable {
     return foreignWrites.hasWatchedAll();
   }
 
+  public LeaseKeys leaseKeys() {
+    return leaseKeys;
+  }
+
   /** Returns the reader of the target's keys. */
   public KeyPages pages() {
     return pages;
@@ -517,7 +521,7 @@ public final class CheckpointedWriter implements AutoCloseable {
                 checkpoint.getVersion() == 0 ? revision : checkpoint.getCreateRevision())
             .setVersion(checkpoint.getVersion() + 1)
             .build();
-    foreignWrites.onCommitted(revision, changes.keys());
+    foreignWrites.onCommitted(revision, changes.writtenKeys());
     if (revision <= targetRevision) {
       invalidate(); // The target was restored from a backup that has the same checkpoint.
     }

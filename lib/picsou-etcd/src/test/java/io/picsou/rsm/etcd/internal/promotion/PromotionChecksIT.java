@@ -416,13 +416,48 @@ class PromotionChecksIT {
   }
 
   @Test
-  void keysThatExpireDuringAnInterruptionAreNoDifference() throws Exception {
+  void leasesAreRenewedUntilClientsAreAdmitted() throws Exception {
+    start();
+    addLeased(APP, 2, 1, 3);
+    fence();
+    Pair.prepareClients(
+        standby(),
+        line -> {
+          if (line.startsWith("Restored")) {
+            long later = client.grant(5);
+            await().until(() -> !client.isAlive(later));
+          }
+        });
+    assertThat(client.count(LOCKS)).isEqualTo(2);
+    await().until(() -> client.count(LOCKS) == 0);
+  }
+
+  @Test
+  void keysThatExpireDuringAnInterruptionAreRecoveredInOrder() throws Exception {
+    start();
+    addLeased(APP, 2, 1, 4);
+    addLeased(APP, 3, 1, 600);
+    fence();
+    Map<String, String> atFence = client.content(APP);
+    interruptAt("Restored");
+    await().until(() -> client.count(LOCKS) == 3);
+    Pair.prepareClients(standby(), output::add);
+    assertThat(client.content(APP)).isEqualTo(atFence);
+    KeyValue recovered = client.get(LOCKS + "4/00000");
+    assertThat(client.grantedTtl(recovered.getLease())).isEqualTo(4);
+    assertThat(recovered.getCreateRevision())
+        .isLessThan(client.get(LOCKS + "600/00000").getCreateRevision());
+  }
+
+  @Test
+  void keysThatExpireAndAreCompactedDuringAnInterruptionAreNoDifference() throws Exception {
     start();
     addLeased(APP, 2, 1, 2);
     addLeased(APP, 3, 1, 600);
     fence();
     interruptAt("Restored");
     await().until(() -> client.count(LOCKS) == 3);
+    client.compact(client.revision());
     assertPromotes(standby());
     assertThat(output)
         .contains(

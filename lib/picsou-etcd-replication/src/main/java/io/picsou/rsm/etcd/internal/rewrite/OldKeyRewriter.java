@@ -1,0 +1,320 @@
+package io.picsou.rsm.etcd.internal.rewrite;
+
+import com.google.common.collect.Iterables;
+import com.google.common.collect.Lists;
+import com.google.common.primitives.Ints;
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Compare;
+import io.etcd.jetcd.api.RequestOp;
+import io.picsou.rsm.etcd.EtcdCaller;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
+import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
+import io.picsou.rsm.etcd.internal.readiness.Storage;
+import io.picsou.rsm.etcd.internal.records.RevisionFloor;
+import io.picsou.rsm.etcd.internal.records.RewriteRecord;
+import io.picsou.rsm.etcd.internal.records.RewriteRecord.State;
+import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.internal.write.ChangeSet;
+import io.picsou.rsm.etcd.internal.write.CheckpointedWriter;
+import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
+import io.picsou.rsm.etcd.internal.write.TooLargeException;
+import io.picsou.rsm.etcd.keys.KeyInterval;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.keys.KeyPages;
+import io.picsou.rsm.etcd.keys.KeyText;
+import io.picsou.rsm.etcd.keys.Page;
+import io.picsou.rsm.etcd.keys.ReservedKeys;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Writes the keys of a standby again whose mod revisions precede its bump, and then records the
+ * {@link RevisionFloor}.
+ *
+ * <p>It uses the writer of the mirror or sink, so a fence or a takeover stops it, and its writes
+ * are not foreign. Its requests carry no values and keep the checkpoint's value, so the copy stays
+ * complete. Each transaction also stores the {@link RewriteRecord}, which is its only state:
+ *
+ * <pre>
+ *   state       event                                    next state
+ *   none        bumped, and the floor is too low         measuring, or writing without leases
+ *   measuring   the last key is read                     writing
+ *   writing     the next keys do not fit                 waiting
+ *   waiting     they fit                                 writing
+ *   writing     the last key is written                  none, with a new floor
+ *   writing     the same, but foreign keys stay old      finished
+ * </pre>
+ *
+ * <p>Not thread-safe.
+ */
+public final class OldKeyRewriter {
+  /** The warning for the state {@code waiting}. */
+  public static final String NO_ROOM =
+      "Writing the old keys again needs more room in the standby's quota, or that quota is unknown. Replication continues with that when a compaction or a defragmentation has freed space. Until then, a promotion takes longer.";
+
+  /** A bound for the size of a lease record, without its key. */
+  private static final int RECORD_BYTES = 64;
+
+  /**
+   * What a promotion adds for a leased key besides its copies: a lease, and the deletion of its
+   * record.
+   */
+  private static final int LEASE_BYTES = 256;
+
+  /** The mirror or sink that owns the writer. */
+  public interface Host {
+    /** Returns the floor of the replicated keys, or null if they must not be written again. */
+    RevisionFloor floor() throws InterruptedException;
+
+    /** Looks for foreign writes. Returns false unless the copy is complete. */
+    boolean prepare() throws InterruptedException;
+
+    boolean mayBeForeign(Page.Item key);
+
+    /** Writes with an unchanged checkpoint. See {@link CheckpointedWriter#tryWrite}. */
+    Outcome write(ChangeSet changes, List<Compare> conditions, List<RequestOp> operations)
+        throws InterruptedException, TooLargeException;
+  }
+
+  private final Host host;
+  private final EtcdCaller target;
+  private final EtcdConfig config;
+  private final CheckpointedWriter writer;
+  private final LeaseKeys leaseKeys;
+  private final ByteString recordKey;
+  private final Consumer<String> log;
+  private final KeyPages pages;
+  private final KeyPages recordPages;
+  private final RewritePace pace = new RewritePace(System.nanoTime());
+  private final SpaceBudget budget = new SpaceBudget();
+
+  /** The {@link CheckpointedWriter#generation} for which the next two fields were read. */
+  private long generation = -1;
+
+  private RevisionFloor floor;
+
+  /** This is null if there is nothing to do. */
+  private RewriteRecord record;
+
+  private int maxKeys = Integer.MAX_VALUE;
+
+  /** Creates an instance without contacting etcd. */
+  public OldKeyRewriter(
+      Host host,
+      EtcdCaller target,
+      EtcdConfig config,
+      CheckpointedWriter writer,
+      ByteString recordKey,
+      Consumer<String> log) {
+    this.host = host;
+    this.target = target;
+    this.config = config;
+    this.writer = writer;
+    this.leaseKeys = writer.leaseKeys();
+    this.recordKey = recordKey;
+    this.log = log;
+    this.pages = new KeyPages(next -> target.range("reading old keys", next.get()));
+    this.recordPages = new KeyPages(next -> target.range("reading lease records", next.get()));
+  }
+
+  /** Works for a moment if that is due. Call it often. After an exception, it backs off. */
+  public void runSlice(RevisionGap gap) throws InterruptedException {
+    long start = System.nanoTime();
+    if (!gap.isBumped() || (record == null && isLoaded()) || !pace.isDue(start)) {
+      return;
+    }
+    long deadline = pace.deadline(start);
+    boolean isBlocked = true;
+    try {
+      isBlocked = !runWhile(gap, () -> System.nanoTime() - deadline < 0);
+    } finally {
+      if (isBlocked) {
+        pace.backOff(System.nanoTime());
+      } else {
+        pace.onProgress(start, System.nanoTime());
+      }
+    }
+  }
+
+  /** Works without a pause, until all keys are written or the quota has no room. */
+  public void runToEnd(RevisionGap gap) throws InterruptedException {
+    boolean wasWaiting = gap.isBumped() && load(gap) && record.state() == State.WAITING;
+    if (gap.isBumped() && !runWhile(gap, () -> true) && wasWaiting) {
+      log.accept("warning: " + NO_ROOM);
+    }
+  }
+
+  /** Returns false if it has to wait for room. */
+  private boolean runWhile(RevisionGap gap, BooleanSupplier hasTime) throws InterruptedException {
+    while (load(gap) && host.prepare() && isLoaded()) {
+      if (!step()) {
+        return false;
+      }
+      if (!hasTime.getAsBoolean()) {
+        break;
+      }
+    }
+    return true;
+  }
+
+  private boolean isLoaded() {
+    return generation == writer.generation();
+  }
+
+  /** Returns whether there is work. */
+  private boolean load(RevisionGap gap) throws InterruptedException {
+    if (!isLoaded()) {
+      floor = host.floor();
+      boolean isNeeded =
+          floor != null
+              && !gap.isCoveredBy(floor.read(target, ReservedKeys.of(config.appliedPrefix())));
+      record = isNeeded ? readRecord(gap) : null;
+      generation = writer.generation();
+    }
+    return record != null;
+  }
+
+  private RewriteRecord readRecord(RevisionGap gap) throws InterruptedException {
+    RewriteRecord stored =
+        RewriteRecord.parse(
+            target.get("reading " + KeyText.of(recordKey), recordKey, 0), floor.keys());
+    if (stored != null && gap.isCoveredBy(stored.floor())) {
+      return stored.state() == State.FINISHED ? null : stored;
+    }
+    return new RewriteRecord(
+        floor.keys().digest(), gap.midpoint(), State.MEASURING, 0, 0, 0, ByteString.EMPTY);
+  }
+
+  /** Handles the next page in one transaction. Returns false if it does not fit into the quota. */
+  private boolean step() throws InterruptedException {
+    if (record.state() == State.MEASURING && record.next().isEmpty()) {
+      log.accept(
+          "The standby was bumped. Writing its old keys again, so that a promotion need not.");
+      if (writer.leases().isEmpty()) {
+        record = record.beginWriting();
+      }
+    }
+    Page.Reader reader =
+        pages.at(
+            0,
+            floor.keys().within(new KeyInterval(record.next(), ByteString.EMPTY)),
+            /* keysOnly= */ false);
+    Page page;
+    do {
+      page = reader.next();
+    } while (page.items().isEmpty() && !page.last());
+    if (record.state() == State.MEASURING) {
+      commit(page.items().isEmpty() ? record.beginWriting() : measure(page.items()), List.of());
+    } else if (page.items().isEmpty()) {
+      commit(record.in(State.FINISHED), List.of());
+    } else {
+      return rewrite(page.items());
+    }
+    return true;
+  }
+
+  /** A promotion stores a leased key and its record up to twice. */
+  private RewriteRecord measure(List<Page.Item> keys) throws InterruptedException {
+    long bytes = 0;
+    for (Page.Item key : keys) {
+      if (writer.leases().has(key.suffix())) {
+        long name = leaseKeys.record(key.suffix()).size();
+        bytes += 2 * Storage.growth(2, size(key) + name + RECORD_BYTES) + name + LEASE_BYTES;
+      }
+    }
+    return record.after(Iterables.getLast(keys).suffix(), keys.size(), 0, bytes);
+  }
+
+  private static long size(Page.Item key) {
+    return (long) key.suffix().size() + key.value().size();
+  }
+
+  private boolean rewrite(List<Page.Item> page) throws InterruptedException {
+    // A leased key takes a second condition for its record.
+    List<Page.Item> keys =
+        page.subList(0, Ints.min(page.size(), maxKeys, writer.maxBatchKeys() / 2));
+    List<Page.Item> old = keys.stream().filter(key -> key.revision() <= record.floor()).toList();
+    List<Page.Item> own = old.stream().filter(key -> !host.mayBeForeign(key)).toList();
+    List<Page.Item> written = new ArrayList<>(own);
+    written.addAll(validLeaseRecords(own));
+    long growth = written.stream().mapToLong(key -> Storage.growth(1, size(key))).sum();
+    if (!budget.trySpend(growth)) {
+      budget.update(Storage.read(config), record.reserve());
+      if (!budget.trySpend(growth)) {
+        if (record.state() != State.WAITING) {
+          log.accept("warning: " + NO_ROOM);
+          commit(record.in(State.WAITING), List.of());
+        }
+        return false;
+      }
+    }
+    commit(
+        record
+            .in(State.WRITING)
+            .after(Iterables.getLast(keys).suffix(), keys.size(), old.size() - own.size(), 0),
+        written);
+    return true;
+  }
+
+  /**
+   * A record is valid only while it is not older than its key, so it must be written together with
+   * it.
+   */
+  private List<Page.Item> validLeaseRecords(List<Page.Item> keys) throws InterruptedException {
+    NavigableMap<ByteString, Long> revisions = new TreeMap<>(KeyInterval.ORDER);
+    for (Page.Item key : keys) {
+      if (writer.leases().has(key.suffix())) {
+        revisions.put(leaseKeys.record(key.suffix()), key.revision());
+      }
+    }
+    if (revisions.isEmpty()) {
+      return List.of();
+    }
+    KeyInterval names =
+        new KeyInterval(revisions.firstKey(), KeyInterval.after(revisions.lastKey()));
+    Page.Reader reader =
+        recordPages.at(
+            0, new KeyIntervals(List.of(names)), /* keysOnly= */ false, 0, revisions::containsKey);
+    List<Page.Item> valid = new ArrayList<>();
+    Page page;
+    do {
+      page = reader.next();
+      page.items().stream()
+          .filter(each -> each.revision() >= revisions.get(each.suffix()))
+          .forEach(valid::add);
+    } while (!page.last());
+    return valid;
+  }
+
+  /** If the transaction fails, the next step reads the same page again. */
+  private void commit(RewriteRecord next, List<Page.Item> keys) throws InterruptedException {
+    boolean isFinished = next.state() == State.FINISHED;
+    List<RequestOp> operations =
+        isFinished && next.foreign() == 0
+            ? List.of(floor.put(next.floor()), Requests.delete(recordKey))
+            : List.of(Requests.put(recordKey, next.encode()));
+    try {
+      Outcome outcome =
+          host.write(
+              ChangeSet.rewriting(Lists.transform(keys, Page.Item::suffix)),
+              keys.stream().map(key -> Requests.writtenAt(key.suffix(), key.revision())).toList(),
+              operations);
+      if (outcome == Outcome.WRITTEN && isLoaded()) {
+        record = isFinished ? null : next;
+        if (isFinished) {
+          log.accept("The old keys of the standby are written again.");
+        }
+      }
+    } catch (TooLargeException e) {
+      if (maxKeys == 1 && !e.mayFitNow()) {
+        throw e.fatal();
+      }
+      maxKeys = Math.max(1, Math.min(maxKeys, keys.size()) / 2);
+    }
+  }
+}
