@@ -31,6 +31,11 @@ spec:
       memory: 2Gi
     limits:
       memory: 2Gi
+  # The probe fails while a worker waits for an unresponsive broker. This allows five minutes for that.
+  livenessProbe:
+    initialDelaySeconds: 60
+    timeoutSeconds: 5
+    failureThreshold: 30
   metricsConfig:
     type: jmxPrometheusExporter
     valueFrom:
