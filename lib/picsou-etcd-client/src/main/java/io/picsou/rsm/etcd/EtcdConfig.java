@@ -47,6 +47,7 @@ public final class EtcdConfig {
 
   public static final String HISTORY_PROOF = "etcd.history.proof";
   public static final String SNAPSHOT_INTERVAL = "etcd.snapshot.interval.ms";
+  public static final String SNAPSHOT_MIN_RATE = "etcd.snapshot.min.bytes.per.second";
 
   public static final String HEARTBEAT_INTERVAL = "etcd.heartbeat.interval.ms";
   public static final String LEASES = "etcd.leases";

@@ -184,6 +184,12 @@ final class EtcdConfigDefinition {
                 + " With 0, a snapshot is taken only when history is missing. Needs "
                 + EtcdConfig.ON_COMPACTION
                 + "=snapshot.");
+    Setting.inPlace(def, EtcdConfig.SNAPSHOT_MIN_RATE, Type.INT, 64 << 10)
+        .valid(atLeast(1))
+        .importance(LOW)
+        .documentedAs(
+            "Lowest rate of a paced snapshot, such as the periodic one. A higher rate fills a wiped target sooner,"
+                + " but delays new writes if the network cannot carry it.");
   }
 
   private static void addLeases(ConfigDef def) {
