@@ -96,6 +96,24 @@ class PacedSnapshotIT {
   }
 
   @Test
+  void aHigherLowestRateEndsItSooner() {
+    long start = marker().start();
+    copy.close();
+    copy = copy.with(from, 0, to, EtcdConfig.SNAPSHOT_MIN_RATE, "100000000").start();
+
+    assertThat(awaitMarker(SnapshotMarker::isEnd).start()).isEqualTo(start);
+  }
+
+  @Test
+  void aQueueWithAscendingKeysDoesNotOutrunIt() {
+    for (int i = 0; i < 100; i++) {
+      source.put("queue%03d".formatted(i), "x".repeat(60_000));
+    }
+
+    awaitMarker(each -> each.from().toStringUtf8().startsWith("k1"));
+  }
+
+  @Test
   void aRequestRunsAtFullSpeedAndTheNextIntervalLeavesTimeForPacing() {
     source.put(MARKER, "begin");
 

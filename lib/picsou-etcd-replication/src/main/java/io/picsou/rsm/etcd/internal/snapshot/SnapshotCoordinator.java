@@ -1,6 +1,8 @@
 package io.picsou.rsm.etcd.internal.snapshot;
 
 import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.Event;
+import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.StatusResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.RsmException;
@@ -75,6 +77,9 @@ public final class SnapshotCoordinator implements AutoCloseable {
   private boolean isSized;
 
   private boolean pacesPeriodicSnapshots = true;
+
+  /** The keys that a paced snapshot has yet to send, or null if none is under way. */
+  private KeyIntervals unsentKeys;
 
   /** The marker to write next, or null. */
   private SnapshotMarker nextMarker;
@@ -162,7 +167,10 @@ public final class SnapshotCoordinator implements AutoCloseable {
     this.resumes = resumes;
     this.chunks = new SnapshotChunkReader(requests, rsmId, keys);
     this.selector = new SnapshotSelector(keysDigest, CHUNK_BYTES);
-    this.pace = new SnapshotPace(config.getDuration(EtcdConfig.SNAPSHOT_INTERVAL));
+    this.pace =
+        new SnapshotPace(
+            config.getDuration(EtcdConfig.SNAPSHOT_INTERVAL),
+            config.getInt(EtcdConfig.SNAPSHOT_MIN_RATE));
     this.schedule =
         new SnapshotSchedule(
             requests,
@@ -273,9 +281,26 @@ public final class SnapshotCoordinator implements AutoCloseable {
         && !pace.isDue(epochMicros() / 1_000);
   }
 
+  /** Records that a revision without a marker has become an entry. */
+  public void onChangesRead(RevisionEvents revision) {
+    if (unsentKeys == null) {
+      return;
+    }
+    for (Event event : revision.events()) {
+      KeyValue key = event.getKv();
+      if (key.getVersion() == 1 && unsentKeys.contains(key.getKey())) {
+        pace.onKeyCreated((long) key.getKey().size() + key.getValue().size());
+      }
+    }
+  }
+
   /** Records that a marker has become an entry, and prepares the next marker. */
   public void onMarkerRead(long revision, SnapshotMarker marker, SnapshotChunk chunk) {
     nextMarker = marker.isEnd() ? null : marker.next(revision, chunk);
+    unsentKeys =
+        marker.isPaced() && nextMarker != null && !nextMarker.isEnd()
+            ? nextMarker.keysOf(chunk.replicated())
+            : null;
     chunks.recordProgress(marker, chunk);
     if (marker.isEnd()) {
       isSized = false;

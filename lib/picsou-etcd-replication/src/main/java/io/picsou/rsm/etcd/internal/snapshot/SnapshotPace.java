@@ -4,12 +4,13 @@ import java.time.Duration;
 
 /**
  * Spreads a paced snapshot over at most a quarter of the snapshot interval. The rate follows from
- * the size of the database alone, so all replicas agree on it, also after a restart. Not
- * thread-safe.
+ * the size of the database alone, so all replicas agree on it, also after a restart.
+ *
+ * <p>Keys that clients create ahead of the snapshot come on top of that rate, or a queue with
+ * ascending keys could outrun it. They are credited when they are created, because sending them
+ * free of charge later would cause a burst. Not thread-safe.
  */
 final class SnapshotPace {
-  /** This is half a megabit per second. A smaller database ends its snapshot sooner. */
-  private static final double MIN_BYTES_PER_MILLI = (64 << 10) / 1_000.0;
 
   /** etcd's default quota stands for the size of a database whose status the user may not read. */
   private static final long ASSUMED_BYTES = 2L << 30;
@@ -21,8 +22,12 @@ final class SnapshotPace {
   private static final long BURST_MILLIS = 3_000;
 
   private final double maxMillis;
+  private final double minBytesPerMilli;
   private long databaseBytes = ASSUMED_BYTES;
   private double dueMillis;
+
+  /** How much of the next chunks causes no pause. */
+  private long creditBytes;
 
   /**
    * The size of the latest snapshot so far. That of the database stands for a part that this
@@ -31,12 +36,18 @@ final class SnapshotPace {
   private long snapshotBytes;
 
   /** Without an interval, a paced snapshot takes as long as a daily one. */
-  SnapshotPace(Duration interval) {
+  SnapshotPace(Duration interval, int minBytesPerSecond) {
+    this.minBytesPerMilli = minBytesPerSecond / 1_000.0;
     this.maxMillis = (interval.isZero() ? Duration.ofDays(1) : interval).toMillis() / 4.0;
   }
 
   void setDatabaseBytes(long bytes) {
     databaseBytes = bytes;
+  }
+
+  /** Records that a client has created a key which the snapshot has yet to reach. */
+  void onKeyCreated(long bytes) {
+    creditBytes += bytes;
   }
 
   /**
@@ -47,12 +58,15 @@ final class SnapshotPace {
     if (isFirst) {
       snapshotBytes = bytes;
       dueMillis = 0;
+      creditBytes = 0;
     } else {
       snapshotBytes = (snapshotBytes == 0 ? databaseBytes : snapshotBytes) + bytes;
     }
+    long credited = Math.min(bytes, creditBytes);
+    creditBytes -= credited;
     dueMillis =
         Math.max((double) (nowMillis - BURST_MILLIS), Math.min(dueMillis, (double) nowMillis))
-            + millisFor(bytes);
+            + millisFor(bytes - credited);
   }
 
   /** Returns whether the next chunk may follow. */
@@ -67,6 +81,6 @@ final class SnapshotPace {
   }
 
   private double millisFor(long bytes) {
-    return bytes / Math.max(MIN_BYTES_PER_MILLI, databaseBytes / maxMillis);
+    return bytes / Math.max(minBytesPerMilli, databaseBytes / maxMillis);
   }
 }

@@ -8,13 +8,14 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotPaceTest {
   private static final long CHUNK = SnapshotMarker.PACED_CHUNK_BYTES;
   private static final long START = 1_800_000_000_000L;
 
   private static SnapshotPace pace(long hours, long bytes) {
-    SnapshotPace pace = new SnapshotPace(Duration.ofHours(hours));
+    SnapshotPace pace = new SnapshotPace(Duration.ofHours(hours), 64 << 10);
     pace.setDatabaseBytes(bytes);
     return pace;
   }
@@ -52,6 +53,38 @@ class SnapshotPaceTest {
 
     assertThat(now - START).isBetween(950 * seconds, 1_000 * seconds);
     assertThat(pace.durationMillis()).isBetween(now - START - 3_000, 1_000 * seconds);
+  }
+
+  /** Clients append to a queue in a burst every so many seconds, at three times the lowest rate. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 60})
+  void aQueueNeitherOutrunsItNorCausesALargerBurst(int period) {
+    long burst = period * 3L * (64 << 10);
+    long unsent = 100 << 20;
+    SnapshotPace pace = pace(24, unsent);
+    pace.onChunk(true, 0, START);
+    for (int second = 0; second <= 1_600 && unsent > 0; second++) {
+      if (second % period == 0) {
+        unsent += burst;
+        pace.onKeyCreated(burst);
+      }
+      long before = unsent;
+      for (long now = START + 1_000L * second; pace.isDue(now); unsent -= CHUNK) {
+        pace.onChunk(false, CHUNK, now);
+      }
+      assertThat(before - unsent).isLessThanOrEqualTo(burst + 4 * CHUNK);
+    }
+    assertThat(unsent).isNotPositive();
+  }
+
+  @Test
+  void theHighestRateNeverPauses() {
+    SnapshotPace pace = new SnapshotPace(Duration.ofDays(1), Integer.MAX_VALUE);
+    for (long sent = 0; sent < 2L << 30; sent += CHUNK) {
+      pace.onChunk(sent == 0, CHUNK, START);
+      assertThat(pace.isDue(START)).isTrue();
+    }
+    assertThat(pace.durationMillis()).isZero();
   }
 
   @Test
