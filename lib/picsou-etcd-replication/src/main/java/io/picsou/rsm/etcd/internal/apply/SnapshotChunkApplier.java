@@ -192,8 +192,7 @@ public final class SnapshotChunkApplier {
       if (afterGap) {
         return List.of(Requests.put(stateKey, SinkKeys.INCOMPLETE));
       }
-      boolean changesNothing = endsChunk && from.isEmpty() && comparedChanges == 0;
-      return isSmall && changesNothing ? List.of(recordUnchanged) : List.of();
+      return isSmall ? List.of(recordUnchanged) : List.of();
     }
 
     /** Sends the next transaction. Any outcome other than {@code WRITTEN} ends the attempt. */
