@@ -3,10 +3,17 @@ package io.picsou.rsm.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
+import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.history.OwnRevisions;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.readiness.CopyAge;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
+import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,8 +51,9 @@ class PacedSnapshotIT {
     to = EtcdCluster.start(directory.resolve("to"), 1);
     source = from.client(0);
     target = to.client(0);
+    long lease = source.grant(3_600);
     for (int i = 0; i < 160; i++) {
-      source.put("k%03d".formatted(i), "x".repeat(60_000));
+      source.put("k%03d".formatted(i), "x".repeat(60_000), lease);
     }
     source.put("picsou/applied/interval/a", "v1 1");
     copy = new LogCopy(from, 0, to, settings(Duration.ofDays(1))).start();
@@ -138,12 +146,35 @@ class PacedSnapshotIT {
   }
 
   @Test
-  void aRestoreThatLosesOnlyItsMarkersIsAccepted() {
+  void theStandbyTellsItFromAClientsWrite() throws InterruptedException {
+    EtcdConfig config = EtcdConfig.of(Map.of(EtcdConfig.ENDPOINTS, to.endpoints()));
+    SinkKeys keys = new SinkKeys(config.appliedPrefix(), "a");
+    ByteString time = CopyAge.key(config, keys.checkpoint());
+    try (KvClient standby = new KvClient(config, Duration.ofSeconds(30))) {
+      awaitAppliedChunk();
+      OptionalLong before = OwnRevisions.countOtherWrites(standby, keys, time);
+      awaitAppliedChunk();
+      assertThat(OwnRevisions.countOtherWrites(standby, keys, time)).isEqualTo(before);
+
+      // One of these may share a transaction with a heartbeat.
+      writeAndAwait("second");
+      writeAndAwait("third");
+      awaitAppliedChunk();
+      assertThat(OwnRevisions.countOtherWrites(standby, keys, time)).isNotEqualTo(before);
+    }
+  }
+
+  private void awaitAppliedChunk() {
+    SnapshotMarker before = marker();
+    awaitMarker(each -> !each.equals(before));
+    long revision = source.revision();
+    await().until(() -> copy.offset().sequence() >= revision);
+  }
+
+  @Test
+  void aRestoreThatLosesOnlyItsMarkersAndTtlsIsAccepted() {
     Etcdctl.save(from, directory.resolve("backup"));
-    SnapshotMarker saved = marker();
-    awaitMarker(each -> !each.equals(saved));
-    long lost = source.revision();
-    await().until(() -> copy.offset().sequence() >= lost);
+    awaitAppliedChunk();
 
     from.restore(directory.resolve("backup"), true);
 

@@ -245,8 +245,9 @@ class FailoverCommandIT {
     operator.stopMovingClients();
     try (EtcdClient first = a.client(0);
         EtcdClient second = b.client(0)) {
+      long lease = first.grant(3_600);
       for (int i = 0; i < 160; i++) {
-        first.put("/k" + i, "x".repeat(60_000));
+        first.put("/k" + i, "x".repeat(60_000), lease);
       }
       operator.connect(0, "start", "a", "b");
 

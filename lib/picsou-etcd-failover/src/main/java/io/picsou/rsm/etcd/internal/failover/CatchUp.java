@@ -8,6 +8,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Status;
 import io.picsou.rsm.etcd.internal.failover.LiveComparison.Result;
 import io.picsou.rsm.etcd.internal.history.Heartbeats;
+import io.picsou.rsm.etcd.internal.history.OwnRevisions;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
@@ -16,6 +17,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Waits for a target to catch up with its source. Every wait has a timeout. Not thread-safe. */
 final class CatchUp {
@@ -28,6 +30,9 @@ final class CatchUp {
 
   /** A copy whose last heartbeat is older than this may have a backlog. */
   private static final Duration BACKLOG_AGE = Duration.ofSeconds(15);
+
+  /** The default interval of heartbeats. */
+  private static final Duration HEARTBEAT_AGE = Duration.ofSeconds(5);
 
   private final Site source;
   private final Site target;
@@ -344,10 +349,16 @@ final class CatchUp {
       long position = -1;
       long lastStep = 0;
       boolean standsStill = false;
+      OptionalLong otherWrites = OptionalLong.empty();
       while (!quiet.exceeds(QUIET_PERIOD)) {
         Checkpoint now = checkpointUnlessEmpty();
-        // Chunks that come without a pause are a backlog too.
-        boolean isPaced = standsStill && now != null && isPacedChunk(position, now);
+        boolean isPaced = false;
+        if (now != null && now.position() != position) {
+          OptionalLong before = otherWrites;
+          otherWrites = countOtherWrites(now);
+          isPaced =
+              before.isPresent() && before.equals(otherWrites) && !hasBacklog(now, standsStill);
+        }
         standsStill = now != null && now.position() == position;
         if (isPaced || (now != null && isHeartbeat(position, now))) {
           position = now.position();
@@ -380,19 +391,24 @@ final class CatchUp {
         && isWrittenWith(checkpoint, CopyAge.key(target.config(), checkpoint.key()));
   }
 
+  /** Only the complete copy of a sink can have a paced snapshot that changes nothing. */
+  private OptionalLong countOtherWrites(Checkpoint checkpoint) throws InterruptedException {
+    return checkpoint.origin() != null || checkpoint.isIncomplete()
+        ? OptionalLong.empty()
+        : OwnRevisions.countOtherWrites(
+            target.etcd(),
+            target.sinkKeys(checkpoint.key()),
+            CopyAge.key(target.config(), checkpoint.key()));
+  }
+
   /**
-   * A paced snapshot does that too. But the chunks that reach an old copy are a backlog, which
-   * writes may follow.
+   * The chunks that reach an old copy are a backlog, which writes may follow. So are those that
+   * come without a pause, unless the heartbeats between them are current.
    */
-  private boolean isPacedChunk(long positionBefore, Checkpoint checkpoint)
-      throws InterruptedException {
-    return checkpoint.origin() == null
-        && !checkpoint.isIncomplete()
-        && checkpoint.position() - positionBefore <= Heartbeats.MAX_STEP
-        && isWrittenWith(checkpoint, target.sinkKeys(checkpoint.key()).unchanged())
-        && CopyAge.read(target.etcd(), CopyAge.key(target.config(), checkpoint.key()))
-            .filter(time -> time.plus(BACKLOG_AGE).isBefore(Instant.now()))
-            .isEmpty();
+  private boolean hasBacklog(Checkpoint checkpoint, boolean hasPaused) throws InterruptedException {
+    return CopyAge.read(target.etcd(), CopyAge.key(target.config(), checkpoint.key()))
+        .map(time -> time.plus(hasPaused ? BACKLOG_AGE : HEARTBEAT_AGE).isBefore(Instant.now()))
+        .orElse(!hasPaused);
   }
 
   private boolean isWrittenWith(Checkpoint checkpoint, ByteString key) throws InterruptedException {

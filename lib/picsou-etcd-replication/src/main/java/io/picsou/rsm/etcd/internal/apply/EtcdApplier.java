@@ -417,11 +417,11 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     if (entry.sequence() <= applied) {
       return;
     }
-    revisions.reset();
     try {
       LeaseChanges metadata = new LeaseChanges();
       LeaseHeaders.addNotes(entry, metadata);
       SnapshotChunk chunk = EntryDecoder.chunk(entry);
+      revisions.onChunk(chunk);
       checkHistory(entry);
       long deadline = System.nanoTime() + SLICE_NANOS;
       switch (chunks.apply(entry.sequence(), entry.isStart(), chunk, metadata, applied, deadline)) {

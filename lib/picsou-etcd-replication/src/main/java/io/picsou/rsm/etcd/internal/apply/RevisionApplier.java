@@ -6,11 +6,13 @@ import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.internal.apply.EntrySteps.Step;
 import io.picsou.rsm.etcd.internal.apply.PendingEntries.Batch;
 import io.picsou.rsm.etcd.internal.conflict.ForeignKeyGuard;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.records.PartialEntry;
 import io.picsou.rsm.etcd.internal.records.PartialEntry.State;
 import io.picsou.rsm.etcd.internal.records.PartialEntry.Stored;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter;
@@ -66,6 +68,9 @@ public final class RevisionApplier {
 
   private Phase phase = Phase.ORDINARY;
 
+  /** Whether a snapshot is under way, and no entry has changed a key since its last chunk. */
+  private boolean followsChunk;
+
   /** How the next change is written. */
   private enum Phase {
     ORDINARY,
@@ -94,7 +99,8 @@ public final class RevisionApplier {
   }
 
   /** Discards the cached state, because a snapshot chunk may have superseded the record. */
-  public void reset() {
+  public void onChunk(SnapshotChunk chunk) {
+    followsChunk = !chunk.isLast();
     if (!Stored.ABSENT.equals(stored)) {
       stored = null;
     }
@@ -160,7 +166,13 @@ public final class RevisionApplier {
         removal.add(Requests.putOrDelete(keys.state(), state.isEmpty() ? null : state));
       }
     }
-    Outcome outcome = write(what, sequence, changes, removal);
+    List<RequestOp> records = new ArrayList<>(removal);
+    followsChunk &= changes.size() == 0;
+    if (followsChunk && !changes.leases().hasFact(SourceFact.TIME)) {
+      // The TTLs of a chunk's leases follow it in an entry of their own.
+      records.add(Requests.put(keys.unchanged(), ByteString.copyFromUtf8("v1")));
+    }
+    Outcome outcome = write(what, sequence, changes, records);
     if (outcome == Outcome.WRITTEN) {
       stored = removal.isEmpty() ? stored : Stored.ABSENT;
       steps = null;

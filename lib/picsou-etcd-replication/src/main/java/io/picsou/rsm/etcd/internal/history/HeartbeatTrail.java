@@ -1,7 +1,6 @@
 package io.picsou.rsm.etcd.internal.history;
 
 import com.google.common.collect.Iterables;
-import com.google.common.collect.Lists;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
@@ -9,14 +8,13 @@ import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.LastRevision;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
-import io.picsou.rsm.etcd.internal.records.SinkKeys;
-import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * Remembers the last changes that a reader has seen, and the {@link Heartbeats} since. A backup
@@ -48,10 +46,10 @@ public final class HeartbeatTrail {
   /** The revisions from the heartbeat before {@link #lastChange} up to it, newest first. */
   private final Deque<List<Write>> recent = new ArrayDeque<>();
 
-  /** The revision after which only heartbeats were read, or 0. */
+  /** The revision after which only {@link OwnRevisions} were read, or 0. */
   private long lastChange;
 
-  /** The last of those heartbeats, or null. */
+  /** The last heartbeat among those, or null. */
   private RevisionEvents lastHeartbeat;
 
   public HeartbeatTrail(ReservedKeys reserved) {
@@ -63,16 +61,20 @@ public final class HeartbeatTrail {
     if (revision.events().isEmpty()) {
       return;
     }
-    List<ByteString> keys = Lists.transform(revision.events(), each -> each.getKv().getKey());
-    if (lastChange == 0
-        || !(Heartbeats.isHeartbeat(keys, reserved) || continuesPacedSnapshot(revision))) {
+    if (lastChange == 0 || !OwnRevisions.isOwn(revision, reserved)) {
       RevisionEvents before = lastHeartbeat;
       if (before != null) {
         clear();
-        remember(before);
+        // A routine write may have replaced such a value without being remembered.
+        remember(
+            before.events().stream()
+                .filter(each -> !OwnRevisions.isRoutine(each.getKv(), reserved)));
       }
-      remember(revision);
+      remember(revision.events().stream());
       lastChange = revision.revision();
+      return;
+    }
+    if (!OwnRevisions.isHeartbeat(revision, reserved)) {
       return;
     }
     lastHeartbeat = revision;
@@ -88,27 +90,8 @@ public final class HeartbeatTrail {
     }
   }
 
-  /**
-   * Like heartbeats, these markers continue for hours after the clients have stopped, and change no
-   * key.
-   */
-  private boolean continuesPacedSnapshot(RevisionEvents revision) {
-    KeyValue written = revision.events().get(0).getKv();
-    return revision.events().size() == 1
-        && written
-            .getKey()
-            .startsWith(new SinkKeys(reserved.logs().toStringUtf8(), "").snapshotMarker())
-        && SnapshotMarker.find(written.getValue())
-            .filter(each -> each.isPaced() && !each.isFirst())
-            .isPresent();
-  }
-
-  private void remember(RevisionEvents revision) {
-    recent.addFirst(
-        revision.events().stream()
-            .limit(MAX_COMPARED_KEYS)
-            .map(each -> Write.of(each.getKv()))
-            .toList());
+  private void remember(Stream<Event> events) {
+    recent.addFirst(events.limit(MAX_COMPARED_KEYS).map(each -> Write.of(each.getKv())).toList());
     if (recent.size() > MAX_COMPARED_REVISIONS) {
       recent.removeLast();
     }
@@ -123,8 +106,8 @@ public final class HeartbeatTrail {
   }
 
   /**
-   * Returns a revision that the cluster still has, and after which only heartbeats were read, or 0
-   * if there is no proof of one.
+   * Returns a revision that the cluster still has, and after which only {@link OwnRevisions} were
+   * read, or 0 if there is no proof of one.
    */
   public long findIn(EtcdCaller cluster) throws InterruptedException {
     for (ByteString key : timeKeys) {

@@ -75,7 +75,7 @@ final class SourceMetadataPublisher {
     this.status = new StatusPoller(source);
     this.logName = logName;
     this.ttlKey = new SinkKeys(appliedPrefix, logName).ttls();
-    this.sizeKey = ByteString.copyFromUtf8(appliedPrefix + "size/" + logName);
+    this.sizeKey = new SinkKeys(appliedPrefix, logName).databaseSize();
   }
 
   /** Returns a value of the TTL key that has another table, but the revision of the last value. */

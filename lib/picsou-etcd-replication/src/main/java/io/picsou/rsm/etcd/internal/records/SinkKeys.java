@@ -43,8 +43,8 @@ public record SinkKeys(String prefix, String log) {
   }
 
   /**
-   * Returns the key that is written with a checkpoint that only a chunk of a paced snapshot has
-   * moved.
+   * Returns the key that is written with a checkpoint that only a chunk of a paced snapshot, or the
+   * TTLs of its leases, have moved.
    */
   public ByteString unchanged() {
     return key("unchanged/");
@@ -128,6 +128,11 @@ public record SinkKeys(String prefix, String log) {
   /** Returns the key that holds the latest TTLs of leases, in the source cluster. */
   public ByteString ttls() {
     return key("ttl/");
+  }
+
+  /** Returns the key that holds the size of the database, in the source cluster. */
+  public ByteString databaseSize() {
+    return key("size/");
   }
 
   /** Returns the key that holds the time of the last heartbeat, in the source cluster. */

@@ -47,6 +47,7 @@ public final class RestoreVote {
   /** This replica's vote, or null. It disappears from the cluster with another restore. */
   private ByteString vote;
 
+  private long lastRead;
   private long provenRevision;
   private long votedNanos;
 
@@ -65,6 +66,10 @@ public final class RestoreVote {
   public void onRead(RevisionEvents revision, long memberRevision) {
     vote = null;
     caughtUp |= revision.revision() >= memberRevision;
+    if (revision.revision() != lastRead + 1) {
+      trail.clear();
+    }
+    lastRead = revision.revision();
     trail.add(revision);
   }
 

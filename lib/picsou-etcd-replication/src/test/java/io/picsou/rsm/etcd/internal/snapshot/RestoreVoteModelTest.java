@@ -14,6 +14,7 @@ import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.RevisionEvents;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -29,6 +30,8 @@ class RestoreVoteModelTest {
   private static final SinkKeys KEYS = new SinkKeys("picsou/applied/", "a");
   private static final int REPLICAS = 3;
   private static final int HISTORIES = 2_000;
+  private static final ByteString PACED_START =
+      SnapshotMarker.first(0, SnapshotMarker.PACED_CHUNK_BYTES, "00000000").value();
 
   /** A cluster that changes one key in each revision. Revision i is at index i - 1. */
   private static final class Cluster implements EtcdCaller {
@@ -91,6 +94,13 @@ class RestoreVoteModelTest {
         boolean deletes =
             !beats && cluster.get("", key, 0).getVersion() > 0 && random.nextBoolean();
         cluster.write(beats ? KEYS.heartbeat() : key, deletes ? ByteString.EMPTY : value.get());
+        switch (random.nextInt(12)) {
+          case 0 -> cluster.write(KEYS.ttls(), value.get());
+          case 1 -> cluster.write(KEYS.databaseSize(), value.get());
+          case 2 -> cluster.write(KEYS.snapshotInterval(), value.get());
+          case 3 -> cluster.write(KEYS.snapshotMarker(), PACED_START);
+          default -> {}
+        }
       }
       int end = cluster.history.size();
       long lastChange = 0;
@@ -130,6 +140,24 @@ class RestoreVoteModelTest {
       acceptances += accepted ? 1 : 0;
     }
     assertThat(acceptances).isBetween(HISTORIES / 5, HISTORIES * 4 / 5);
+  }
+
+  @Test
+  void aSnapshotAfterAGapStandsForTheChangesInThatGap() throws InterruptedException {
+    Cluster cluster = new Cluster();
+    cluster.write(KEYS.heartbeat(), ByteString.copyFromUtf8("v1 1"));
+    cluster.write(ByteString.copyFromUtf8("order"), ByteString.copyFromUtf8("paid"));
+    cluster.write(KEYS.snapshotMarker(), PACED_START);
+    RestoreVote vote = new RestoreVote(cluster, KEYS, 0, 1, Duration.ZERO);
+    for (KeyValue each : List.of(cluster.history.get(0), cluster.history.get(2))) {
+      vote.onRead(
+          new RevisionEvents(
+              each.getModRevision(), List.of(Event.newBuilder().setKv(each).build())),
+          0);
+    }
+    cluster.history.subList(1, 3).clear();
+
+    assertThat(vote.poll(0)).isEqualTo(RestoreVote.Result.REJECTED);
   }
 
   /** A lease expires again after a restore, and a client may write the same value again. */
