@@ -5,8 +5,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.ObjectArrays;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
-import io.picsou.rsm.etcd.internal.timeline.AppliedHistory;
-import io.picsou.rsm.etcd.internal.timeline.Timeline;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
@@ -92,18 +90,14 @@ class ForkedSourceIT {
     }
   }
 
-  /**
-   * Both histories have the same last revisions. After a gap, only a lost anchor reveals the fork.
-   */
+  /** No anchor follows the lost writes, and both histories have the same last revisions. */
   @ParameterizedTest(name = "compacted: {0}")
   @ValueSource(booleans = {false, true})
   void theSinkStopsAndKeepsTheLostWrites(boolean compacts) {
     write(1, "/lost", 3);
     write(1, "/same", 3);
     awaitKey("/same2");
-    if (compacts) {
-      awaitNextAnchor();
-    }
+
     Map<String, String> before = target.content("/");
     recover();
     write(0, "/new", 3);
@@ -112,18 +106,6 @@ class ForkedSourceIT {
       compact();
     }
     assertStopsWith(before);
-  }
-
-  private void awaitNextAnchor() {
-    Timeline before = appliedTimeline();
-    try (EtcdClient source = from.client(1)) {
-      source.put("picsou/applied/snapshot/a", "begin");
-    }
-    await().until(() -> !appliedTimeline().equals(before));
-  }
-
-  private Timeline appliedTimeline() {
-    return AppliedHistory.parse(target.get("picsou/applied/digest/a").getValue()).timeline();
   }
 
   @ParameterizedTest(name = "compacted: {0}")

@@ -75,6 +75,26 @@ class RollbackModelTest {
     assertThat(stopped).isGreaterThan(seeds / 2);
   }
 
+  @Test
+  void aRollbackAfterTheLastAnchorIsNoticedDespiteAGap() throws InterruptedException {
+    for (long seed = FIRST; seed < FIRST + 30; seed++) {
+      World world = new World(seed, true);
+      world.begin();
+      world.loseLastWrites();
+      assertThat(world.history().diverged()).as("seed %d", seed).isTrue();
+    }
+  }
+
+  @Test
+  void witnessesThatAreOlderThanTheStandbyStopNothing() throws InterruptedException {
+    for (long seed = FIRST; seed < FIRST + 30; seed++) {
+      World world = new World(seed, false);
+      world.begin();
+      world.outdateWitnesses();
+      world.settle();
+    }
+  }
+
   private static final class World {
     private final long seed;
     private final boolean rollsBack;
@@ -101,7 +121,7 @@ class RollbackModelTest {
       }
     }
 
-    void run() throws InterruptedException {
+    void begin() throws InterruptedException {
       primary.write(Map.of(KEYS.sourceName(), ByteString.EMPTY));
       replicas.get(0).step(micros);
       replicas.get(0).anchor();
@@ -110,6 +130,52 @@ class RollbackModelTest {
       sinks.get(0).poll(replicas.get(0).topic, true);
       remember();
       backUp();
+    }
+
+    private void write(String prefix, int keys, ByteString value) {
+      for (int i = 0; i < keys; i++) {
+        primary.write(Collections.singletonMap(ByteString.copyFromUtf8(prefix + i), value));
+        remember();
+      }
+    }
+
+    private void catchUp() throws InterruptedException {
+      while (history().revision() < primary.revision()) {
+        advance();
+      }
+    }
+
+    /** Many writes that both histories have may precede the lost ones. */
+    void loseLastWrites() throws InterruptedException {
+      write("shared", random.nextInt(400), ByteString.EMPTY);
+      backUp();
+      write("lost", 20, ByteString.EMPTY);
+      catchUp();
+      primary.restore(backup.etcd(), 0);
+      write("new", 50, ByteString.EMPTY);
+      primary.compact(primary.revision());
+      replicas.forEach(RollbackReplica::restart);
+      for (int i = 0; i < 200 && !history().diverged(); i++) {
+        advance();
+      }
+    }
+
+    /**
+     * A replica reads its witnesses, but writes its marker only after the others have delivered
+     * changes of them.
+     */
+    void outdateWitnesses() throws InterruptedException {
+      write("key", 5, ByteString.EMPTY);
+      replicas.get(0).findWitnesses();
+      write(
+          "key", 1 + random.nextInt(5), random.nextBoolean() ? null : ByteString.copyFromUtf8("v"));
+      catchUp();
+      write("new", 5, ByteString.EMPTY);
+      primary.compact(primary.revision());
+    }
+
+    void run() throws InterruptedException {
+      begin();
       for (int i = 0; i < 300 && !history().diverged(); i++) {
         disturb(any(replicas));
         advance();

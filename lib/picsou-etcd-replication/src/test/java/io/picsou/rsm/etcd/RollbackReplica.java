@@ -85,6 +85,10 @@ final class RollbackReplica {
     }
   }
 
+  void findWitnesses() throws InterruptedException {
+    anchors.renumber(0, false);
+  }
+
   /** Begins a periodic snapshot, if the replica has read everything. */
   void beginSnapshot() {
     if (!lost
@@ -140,8 +144,11 @@ final class RollbackReplica {
     SnapshotSelector.Step step =
         selector.next(found, etcd.cluster().revision(), sequencer.lastSequence(), micros);
     if (step.begin() != null) {
-      etcd.call(
-          "", mark(step.begin()).mergeFrom(anchors.renumber(step.begin().shift(), false)).build());
+      TxnRequest anchor = anchors.renumber(step.begin().shift(), false);
+      // While etcd refuses the marker, clients change the witnesses, and other replicas read on.
+      if (random.nextInt(4) == 0) {
+        etcd.call("", mark(step.begin()).mergeFrom(anchor).build());
+      }
     } else if (step.join() > 0) {
       sequencer.skipTo(step.join());
       lost = false;

@@ -4,6 +4,9 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.internal.request.Requests;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.keys.ReservedKeys;
+import java.util.List;
 import java.util.function.IntSupplier;
 
 /**
@@ -21,6 +24,11 @@ public final class AnchorWriter {
 
   private long lastConnection = -1;
   private long numberAtConnect;
+
+  /** The last search, or null, and its anchor. A write that etcd refuses must not repeat it. */
+  private WitnessSearch search;
+
+  private Anchor searched;
 
   public AnchorWriter(TimelineStore store, HistoryProver prover, IntSupplier random) {
     this.store = store;
@@ -47,7 +55,9 @@ public final class AnchorWriter {
       return null;
     }
     if (at.timeline() == null) {
-      return stored.getModRevision() > at.revision() ? null : origin(own, stored, at.shift());
+      return stored.getModRevision() > at.revision()
+          ? null
+          : origin(own, stored, at.shift(), List.of());
     }
     Anchor anchor = own.anchorFor(at.shift(), stored);
     if (anchor == null || anchor.timeline().last() >= at.lastWrite()) {
@@ -68,7 +78,7 @@ public final class AnchorWriter {
             Timeline.THIS_REVISION,
             at.revision(),
             at.digest());
-    return own.write(stored, at.shift(), next).addSuccess(own.end(old)).build();
+    return own.write(stored, at.shift(), next).addSuccess(own.end(old, List.of())).build();
   }
 
   /** Only a timeline that has begun during the present connection may be extended. */
@@ -105,18 +115,31 @@ public final class AnchorWriter {
     if (afterRestore) {
       return store.write(stored, shift, first(old.timeline().number() + SKIPPED_TIMELINES)).build();
     }
-    return origin(store, stored, shift);
+    return origin(store, stored, shift, witnessesAfter(old));
+  }
+
+  private List<String> witnessesAfter(Anchor anchor) throws InterruptedException {
+    if (!anchor.keys().equals(store.replicated().digest())) {
+      return List.of(); // With another filter, the standby lacks keys for a good reason.
+    }
+    if (!anchor.equals(searched)) {
+      KeyIntervals keys =
+          store.replicated().without(ReservedKeys.of(store.keys().prefix()).prefixes());
+      search = new WitnessSearch(store.source(), keys, anchor.timeline().last());
+      searched = anchor;
+    }
+    return search.finish();
   }
 
   /** Returns the write at whose revision a new digest begins. */
-  private TxnRequest origin(TimelineStore own, KeyValue stored, long shift)
+  private TxnRequest origin(TimelineStore own, KeyValue stored, long shift, List<String> witnesses)
       throws InterruptedException {
     Anchor old = Anchor.of(stored);
     if (old == null) {
       return own.write(stored, shift, first(Timeline.firstNumber(random.getAsInt()))).build();
     }
     return own.write(stored, shift, first(old.timeline().number() + 1))
-        .addSuccess(own.end(old.timeline()))
+        .addSuccess(own.end(old.timeline(), witnesses))
         .build();
   }
 

@@ -84,11 +84,11 @@ public final class HistoryGuard {
   }
 
   /**
-   * Checks the next entry.
+   * Checks the next entry. Witnesses count only if all earlier entries are applied.
    *
    * @throws DivergedException if it belongs to another history
    */
-  public void add(Entry entry) {
+  public void add(Entry entry) throws InterruptedException {
     if (entry.sequence() <= applied) {
       return;
     }
@@ -113,7 +113,34 @@ public final class HistoryGuard {
             || !(isChained ? follows(before, previous, after) : fits(before, previous, lineage)))) {
       throw new DivergedException(keys.log(), before.revision());
     }
+    if (!isChained
+        && lineage != null
+        && pending.lowerKey(entry.sequence()) == null
+        && lacksWitness(lineage)) {
+      throw new DivergedException(keys.log(), stored.revision());
+    }
     pending.put(entry.sequence(), new Pending(entry, after));
+  }
+
+  /** The timelines say nothing about the revisions after the standby's last anchor. */
+  private boolean lacksWitness(Lineage lineage) throws InterruptedException {
+    if (stored == null
+        || lineage.witnesses().isEmpty()
+        || lineage.proves(stored)
+        || lineage.hasForgotten(stored)
+        || standby
+            .get("reading the state of the copy", keys.state(), 0)
+            .getValue()
+            .equals(SinkKeys.INCOMPLETE)) {
+      return false;
+    }
+    for (String each : lineage.witnesses()) {
+      Witness witness = Witness.parse(each);
+      if (witness != null && witness.contradicts(standby, stored, writtenAt)) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private static boolean follows(AppliedHistory before, int previous, AppliedHistory after) {

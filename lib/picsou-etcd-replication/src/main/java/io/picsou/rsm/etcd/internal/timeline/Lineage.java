@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
  *
  * @param revision a revision at which the cluster had this past
  * @param timelines its latest timelines, oldest first. There is at least one
- * @param witnesses what a source of 1.4.0 has stored. They are only passed on, so that all replicas
- *     make the same entries
+ * @param witnesses each {@link Witness} as it is stored. Those of other releases are passed on too,
+ *     so that all replicas make the same entries
  */
 public record Lineage(long revision, List<Timeline> timelines, List<String> witnesses) {
   static final String HEADER = "picsou.lineage";

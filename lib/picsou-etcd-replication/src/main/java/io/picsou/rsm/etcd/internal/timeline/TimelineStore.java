@@ -80,11 +80,24 @@ public record TimelineStore(EtcdCaller source, SinkKeys keys, KeyIntervals repli
     return Requests.compareAndPut(keys.timeline(), stored.getModRevision(), anchor.value());
   }
 
-  /** Returns the operation that adds a timeline to the past ones. */
-  RequestOp end(Timeline ended) throws InterruptedException {
-    List<Timeline> all = readLineage(ended, 0).timelines();
+  /**
+   * Returns the operation that adds a timeline to the past ones.
+   *
+   * @param witnesses replace those of the previous gap, unless there are none
+   */
+  RequestOp end(Timeline ended, List<String> witnesses) throws InterruptedException {
+    Lineage lineage = readLineage(ended, 0);
+    List<Timeline> all = lineage.timelines();
+    // If no anchor has followed the previous gap, the standby may not have crossed that gap either.
+    List<String> kept =
+        new ArrayList<>(
+            witnesses.isEmpty() || ended.first() == ended.last() ? lineage.witnesses() : List.of());
+    kept.addAll(witnesses);
     Lineage past =
-        new Lineage(ended.last(), all.subList(Math.max(0, all.size() - MAX_TIMELINES), all.size()));
+        new Lineage(
+            ended.last(),
+            all.subList(Math.max(0, all.size() - MAX_TIMELINES), all.size()),
+            kept.subList(0, Math.min(kept.size(), WitnessSearch.MAX_WITNESSES)));
     return Requests.put(keys.pastTimelines(), past.value());
   }
 

@@ -97,6 +97,26 @@ class TimelineFormatsTest {
     assertThat(contradicts(29, FIRST)).as("a lower revision").isTrue();
   }
 
+  @Property(seed = "3")
+  void witnessesAreReadBackAndThoseOfOtherReleasesAreIgnored(@ForAll long seed) {
+    Random random = new Random(seed);
+    byte[] key = new byte[1 + random.nextInt(20)];
+    random.nextBytes(key);
+    Witness witness =
+        new Witness(
+            ByteString.copyFrom(key),
+            number(random),
+            number(random),
+            number(random),
+            random.nextInt());
+
+    assertThat(Witness.parse(witness.toString())).isEqualTo(witness);
+    assertThat(witness.toString())
+        .as("1.4.0 reads it as a key with the mod revision 0")
+        .matches("[0-9]{1,18}:0:[0-9a-f]{8}:\\S+");
+    assertThat(Witness.parse("5:7:0000000a:1:2:/key")).isNull();
+  }
+
   @Property(seed = "2")
   void aShortLineageStillRevealsAnotherCluster(@ForAll long seed) {
     Random random = new Random(seed);
