@@ -44,7 +44,8 @@ import org.slf4j.LoggerFactory;
  * blocks the worker for long.
  *
  * <p>If the partition lacks the next entry, the task reports a stall until the target has that
- * entry from another replica. Otherwise it resumes at the next snapshot.
+ * entry from another replica. Otherwise it resumes at the next snapshot. A paced one can take
+ * hours, so a complete standby joins it only when the partition has its end.
  */
 abstract class ApplierSinkTask extends ReplicaSinkTask {
   private record Unread(Frame entries, SinkRecord record) {}
@@ -81,6 +82,9 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
 
   /** The target is opened on demand. */
   private volatile Optional<Target> opened = Optional.empty();
+
+  /** Whether the target keeps its complete copy, although a snapshot has begun after a gap. */
+  private boolean awaitsSnapshotEnd;
 
   private boolean isEmbedded;
   private boolean isolatesTargetFailures;
@@ -127,6 +131,22 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   /** Makes the target's {@code applied} include what other replicas have applied. */
   void refreshTarget() throws InterruptedException {}
 
+  /**
+   * Returns whether entries of a snapshot show that even a complete copy should join it after a
+   * gap.
+   */
+  boolean showsReadySnapshot(Frame entries) {
+    return true;
+  }
+
+  /** Returns whether the target has a state that its source once had. */
+  boolean hasCompleteCopy() throws InterruptedException {
+    return false;
+  }
+
+  /** Called with each batch while neither another replica nor a snapshot ends a gap. */
+  void onLastingGap() throws InterruptedException {}
+
   /** Returns whether the task may still find its next entry at an earlier offset. */
   private boolean isLookingBack() {
     return cursor != null && cursor.next() <= consumer.highest() && cursor.gap().isEmpty();
@@ -137,7 +157,8 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
    * a gap.
    */
   final boolean hasPassedRecords() {
-    return isLookingBack() || (cursor != null && !cursor.snapshots().isEmpty());
+    return isLookingBack()
+        || (cursor != null && !cursor.snapshots().isEmpty() && !awaitsSnapshotEnd);
   }
 
   /**
@@ -318,7 +339,8 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     EntryApplier target = openTarget();
     target.keepUp();
     if (cursor == null) {
-      cursor = new PartitionCursor(consumer, target.applied() + 1, overlap());
+      cursor =
+          new PartitionCursor(consumer, target.applied() + 1, overlap(), this::showsReadySnapshot);
       cursor.rewind();
     } else if (cursor.isSearching()) {
       target.flush(); // Other replicas may wait for entries that this one has deferred.
@@ -334,7 +356,11 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     log.endFrame();
     apply(target);
     cursor.endBatch();
-    cursor.gap().ifPresent(this::awaitEntry);
+    awaitsSnapshotEnd = false;
+    Optional<Gap> gap = cursor.gap();
+    if (gap.isPresent()) {
+      awaitEntry(gap.get());
+    }
     if (cursor.isSearching() && !cursor.hasSeenEnd()) {
       context.timeout(SEARCH_POLL_TIMEOUT.toMillis());
     }
@@ -349,17 +375,24 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
    * A snapshot leaves the target incomplete for a while, so other replicas get time to supply the
    * entry first.
    */
-  private void awaitEntry(Gap gap) {
+  private void awaitEntry(Gap gap) throws InterruptedException {
     Duration waited = gapTimer.waited(gap, nanoTime.getAsLong());
     boolean hasPeers = sharesTarget() && !consumer.isOrdered();
+    boolean isLost = !hasPeers || gap.first() == 1 || waited.compareTo(peerTimeout(gap)) >= 0;
     if (cursor.needsSnapshot()) {
-      if (!hasPeers || gap.first() == 1 || waited.compareTo(peerTimeout(gap)) >= 0) {
-        LOG.warn("Resuming with the snapshot that starts at entry {}", cursor.snapshots().get(0));
-        cursor.skipToSnapshot();
+      Optional<Long> ready = cursor.readySnapshot();
+      awaitsSnapshotEnd = ready.isEmpty() && gap.first() > 1 && hasCompleteCopy();
+      if (!awaitsSnapshotEnd && (isLost || cursor.isGapDeclared())) {
+        long start = ready.orElse(cursor.snapshots().get(0));
+        LOG.warn("Resuming with the snapshot that starts at entry {}", start);
+        cursor.skipToSnapshot(start);
       }
     } else if (cursor.hasSeenEnd() && givesUp(hasPeers, waited)) {
       closeDestination();
       throw new ConnectException(FailureCode.MISSING_ENTRIES.addTo(gap.describe()));
+    }
+    if (isLost && cursor.hasSeenEnd()) {
+      onLastingGap();
     }
   }
 
@@ -374,7 +407,11 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
           target -> taskMetrics.succeeded(target.applier().applied()), taskMetrics::idle);
       taskMetrics.setStallReason(dropped.problem() == null ? targetProblem() : dropped.problem());
     } else if (cursor.gap().isPresent()) {
-      taskMetrics.lacks(cursor.next(), cursor.gap().get().describe());
+      String waiting =
+          awaitsSnapshotEnd
+              ? "The target stays complete, and waits for the end of a paced snapshot. "
+              : "";
+      taskMetrics.lacks(cursor.next(), waiting + cursor.gap().get().describe());
     } else {
       taskMetrics.failed(
           "The task is still searching %s for entry %d. Check the brokers."

@@ -1,8 +1,10 @@
 package io.picsou.connect.sink;
 
 import io.picsou.connect.config.RecordSettings;
+import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.apply.EntryDecoder;
 import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.etcd.internal.apply.StandbyApplier;
 import io.picsou.rsm.etcd.internal.drain.DrainResponder;
@@ -119,6 +121,24 @@ public final class EtcdSinkTask extends ApplierSinkTask {
   @Override
   void refreshTarget() throws InterruptedException {
     target.refresh();
+  }
+
+  /** Any target but a standby may have clients, which need new writes more than a complete copy. */
+  @Override
+  boolean showsReadySnapshot(Frame entries) {
+    return !link.isKnown() || entries.entries().stream().anyMatch(EntryDecoder::rulesOutPauses);
+  }
+
+  @Override
+  boolean hasCompleteCopy() throws InterruptedException {
+    return !target.isIncomplete();
+  }
+
+  @Override
+  void onLastingGap() throws InterruptedException {
+    if (link.isKnown()) {
+      target.recordGap();
+    }
   }
 
   @Override

@@ -49,7 +49,13 @@ class DamagedPartitionTest {
   /** The last entry at the destination. */
   private long applied;
 
+  /** How many entries after its start a snapshot shows that it is ready. */
+  private int snapshotLength;
+
+  private boolean isComplete = true;
+  private boolean hasLastingGap;
   private int skips;
+  private long joined;
   private long openedAfter;
 
   /** One partition and its task. */
@@ -168,6 +174,22 @@ class DamagedPartitionTest {
     }
 
     @Override
+    boolean showsReadySnapshot(Frame entries) {
+      return LongStream.rangeClosed(entries.first(), entries.last())
+          .anyMatch(each -> each % SNAPSHOT_INTERVAL == snapshotLength);
+    }
+
+    @Override
+    boolean hasCompleteCopy() {
+      return isComplete;
+    }
+
+    @Override
+    void onLastingGap() {
+      hasLastingGap = true;
+    }
+
+    @Override
     boolean sharesTarget() {
       return !replica.settings.get("tasks.max").equals("1");
     }
@@ -188,6 +210,7 @@ class DamagedPartitionTest {
                 .as("has the skipped entry %d", applied + 1)
                 .isFalse();
             skips++;
+            joined = frame.first();
           }
           applied = Math.max(applied, frame.last());
         }
@@ -363,6 +386,72 @@ class DamagedPartitionTest {
 
     workUntil(SNAPSHOT_INTERVAL);
     assertThat(((Applier) replica.task).hasPassedRecords()).isFalse();
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void aCompleteCopyNeverRestsInAPacedSnapshot(long seed) {
+    Random random = random(seed);
+    snapshotLength = 40;
+    Replica replica = add(false, 3);
+    replica.write(1, 9);
+    long head = 10;
+    while (applied <= 9) {
+      long first = head + 1;
+      head += 1 + random.nextInt(40);
+      replica.write(first, head, random, /* loses= */ true);
+      if (random.nextInt(4) == 0) {
+        replica.restart();
+      }
+      work(200);
+      assertThat(head).isLessThan(30L * SNAPSHOT_INTERVAL);
+    }
+    assertThat(applied).isGreaterThanOrEqualTo(joined + snapshotLength);
+  }
+
+  /** Leaves a gap after entry 9, which the receivers may have declared, and half of a snapshot. */
+  private Replica beginPacedSnapshot(boolean isDeclared) {
+    snapshotLength = 40;
+    Replica replica = add(false, 3);
+    replica.write(1, 9);
+    replica.worker.appendStart(SNAPSHOT_INTERVAL, isDeclared ? 9 : SNAPSHOT_INTERVAL - 1);
+    replica.write(151, 170);
+    work(400);
+    return replica;
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aCompleteCopyReportsItsWaitAndCanBeDrained(boolean isDeclared) throws JMException {
+    Replica replica = beginPacedSnapshot(isDeclared);
+    assertThat(applied).isEqualTo(9);
+    assertThat(hasLastingGap).isTrue();
+    assertThat(replica.stall()).contains("paced snapshot", "picsou connect start");
+    assertThat(((Applier) replica.task).hasPassedRecords()).isFalse();
+
+    replica.write(171, 190);
+    workUntil(190);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anIncompleteCopyJoinsAPacedSnapshotAtOnce(boolean isDeclared) {
+    isComplete = false;
+    beginPacedSnapshot(isDeclared);
+
+    assertThat(applied).isEqualTo(170);
+  }
+
+  @Test
+  void aRetentionShorterThanASnapshotCostsOnlyOneOfThem() {
+    Replica replica = beginPacedSnapshot(false);
+    replica.worker.topic.headMap(replica.worker.topic.lastKey()).clear();
+    replica.write(171, 200);
+    work(400);
+    assertThat(applied).isEqualTo(9);
+
+    replica.write(201, 301);
+    workUntil(301);
   }
 
   @Test

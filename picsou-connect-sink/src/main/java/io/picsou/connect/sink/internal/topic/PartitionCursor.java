@@ -3,8 +3,10 @@ package io.picsou.connect.sink.internal.topic;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.etcd.internal.records.DrainReport;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
@@ -47,10 +49,26 @@ public final class PartitionCursor {
     }
   }
 
+  /** A snapshot after the gap. */
+  private static final class Snapshot {
+    final long offset;
+
+    /** The first entry after its start that was not seen in order. */
+    long next;
+
+    /** Whether a destination could finish it without waiting for a paced source. */
+    boolean isReady;
+
+    Snapshot(long start, long offset) {
+      this.next = start;
+      this.offset = offset;
+    }
+  }
+
   /** The state of a search, which records the later entries that the cursor has read. */
   private static final class Search {
-    /** The offsets of snapshot starts by their sequence numbers. */
-    final TreeMap<Long, Long> snapshots = new TreeMap<>();
+    /** The snapshots by the sequence numbers of their starts. */
+    final TreeMap<Long, Snapshot> snapshots = new TreeMap<>();
 
     /** The lowest later entry, and its offset. */
     long later = NONE;
@@ -70,6 +88,7 @@ public final class PartitionCursor {
 
   private final PartitionConsumer consumer;
   private final int overlap;
+  private final Predicate<Frame> showsReady;
   private long next;
   private long position;
   private Pass pass = new Pass(NONE);
@@ -87,6 +106,17 @@ public final class PartitionCursor {
    * @param overlap how many entries before that one a seek aims at, for a target that compares them
    */
   public PartitionCursor(PartitionConsumer consumer, long next, int overlap) {
+    this(consumer, next, overlap, entries -> true);
+  }
+
+  /**
+   * Creates a cursor for a destination that may prefer its old state to a slow snapshot.
+   *
+   * @param showsReady whether entries of a snapshot show that it can be finished at full speed
+   */
+  public PartitionCursor(
+      PartitionConsumer consumer, long next, int overlap, Predicate<Frame> showsReady) {
+    this.showsReady = showsReady;
     this.consumer = consumer;
     this.next = next;
     this.overlap = overlap;
@@ -161,7 +191,7 @@ public final class PartitionCursor {
     boolean crosses =
         !consumer.isSeeking()
             && entries.isStart()
-            && (declaresGap(entries, record)
+            && ((declaresGap(entries, record) && (next == 1 || showsReady.test(entries)))
                 || search.takesSnapshot
                 || (consumer.isOrdered() && hasLookedBack()));
     if (crosses) {
@@ -190,10 +220,16 @@ public final class PartitionCursor {
       search.laterBeginsLog = TopicLog.beginsTrimmedLog(entries, record);
     }
     if (entries.isStart()) {
-      search.snapshots.putIfAbsent(entries.first(), offset);
+      search.snapshots.putIfAbsent(entries.first(), new Snapshot(entries.first(), offset));
       if (search.snapshots.size() > MAX_SNAPSHOTS) {
         search.snapshots.pollLastEntry();
       }
+    }
+    Map.Entry<Long, Snapshot> latest = search.snapshots.floorEntry(entries.first());
+    if (latest != null && entries.first() <= latest.getValue().next) {
+      Snapshot snapshot = latest.getValue();
+      snapshot.next = Math.max(snapshot.next, entries.last() + 1);
+      snapshot.isReady = snapshot.isReady || showsReady.test(entries);
     }
   }
 
@@ -357,9 +393,25 @@ public final class PartitionCursor {
             || position - search.laterOffset > MAX_DISORDER);
   }
 
-  /** Resumes at the first snapshot after the gap, or at a later one if that expires meanwhile. */
-  public void skipToSnapshot() {
-    position = search.snapshots.firstEntry().getValue();
+  /**
+   * Whether the source itself has left the gap, so that there is no reason to wait for its entries.
+   */
+  public boolean isGapDeclared() {
+    return search != null && search.isDeclared;
+  }
+
+  /** Returns the start of the first snapshot after the gap that can be finished at full speed. */
+  public Optional<Long> readySnapshot() {
+    return snapshots().stream().filter(each -> search.snapshots.get(each).isReady).findFirst();
+  }
+
+  /**
+   * Resumes at one of the {@link #snapshots}. If that has expired meanwhile, the cursor takes the
+   * next one, even if it is not ready. With a retention that is shorter than a snapshot, waiting
+   * for the end would never succeed.
+   */
+  public void skipToSnapshot(long start) {
+    position = search.snapshots.get(start).offset;
     search.snapshots.clear();
     search.takesSnapshot = true;
     search.hasSeenEnd = false;

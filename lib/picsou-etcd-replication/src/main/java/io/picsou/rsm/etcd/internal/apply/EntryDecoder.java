@@ -11,6 +11,7 @@ import io.picsou.rsm.etcd.internal.conflict.Echo;
 import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
+import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
 import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
@@ -96,6 +97,27 @@ public final class EntryDecoder {
       items.add(new Page.Item(each.suffix(), each.value(), 0, lease.id(), lease.created()));
     }
     return new SnapshotChunk(chunk.replicated(), chunk.interval(), items);
+  }
+
+  /**
+   * Returns whether an entry shows that its snapshot will not pause any more: it is the last chunk,
+   * or too large for a paced snapshot. No header says so, because the sources of all releases must
+   * make the same entries.
+   */
+  public static boolean rulesOutPauses(Entry entry) {
+    if (!SnapshotChunk.isChunk(entry.payload())) {
+      return false;
+    }
+    try {
+      SnapshotChunk chunk = chunk(entry);
+      long leaseBytes =
+          LeaseHeaders.BYTES_PER_KEY * chunk.items().stream().filter(Page.Item::leased).count();
+      return chunk.isLast()
+          || (chunk.items().size() > 1
+              && chunk.dataBytes() + leaseBytes > SnapshotMarker.PACED_CHUNK_BYTES);
+    } catch (IllegalArgumentException e) {
+      return false; // The applier reports the damage if it needs this entry.
+    }
   }
 
   private static EtcdRevision decode(Entry entry) {

@@ -19,6 +19,7 @@ import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
 import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
+import io.picsou.rsm.etcd.internal.records.GapRecord;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.PartialEntry;
 import io.picsou.rsm.etcd.internal.records.RevisionFloor;
@@ -116,6 +117,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private final SinkReadiness readiness;
   private final RevisionFloor floor;
   private final OldKeyRewriter oldKeys;
+  private final GapRecord gap;
   private final IdleCheckpointTimer idleTimer =
       new IdleCheckpointTimer(Duration.ofSeconds(1), Duration.ofHours(1));
 
@@ -134,6 +136,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
 
   /** Whether the caller has to repeat {@link #apply}, whose request may still be in flight. */
   private boolean isApplying;
+
+  /** The mod revision of the checkpoint at which a gap was last recorded, or 0. */
+  private long gapRecordedAt;
 
   /** The revision of the target at which {@link #recordFloor} has last counted its keys. */
   private long countedRevision;
@@ -161,6 +166,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     KeyIntervals scope = KeyIntervals.ALL.without(reserved.prefixes());
     SinkKeys sinkKeys = new SinkKeys(config.appliedPrefix(), rsmId);
     this.stateKey = sinkKeys.state();
+    this.gap = new GapRecord(target, sinkKeys);
     this.floor = new RevisionFloor(sinkKeys.floor(), scope);
     this.writer =
         new CheckpointedWriter(
@@ -372,12 +378,27 @@ public final class EtcdApplier implements StandbyApplier.Shared {
    * earlier writes. One read is enough for a batch, which never spans a snapshot chunk.
    */
   private boolean acceptsHeartbeat() throws InterruptedException {
-    return pending.changes().leases().hasFact(SourceFact.TIME) || isComplete();
+    return pending.changes().leases().hasFact(SourceFact.TIME) || !isIncomplete();
   }
 
-  private boolean isComplete() throws InterruptedException {
+  /** Reads whether the target is in the middle of a snapshot after a gap, or of a large entry. */
+  public boolean isIncomplete() throws InterruptedException {
     ByteString state = target.get("reading the state of the copy", stateKey, 0).getValue();
-    return PartialEntry.State.of(state) != PartialEntry.State.INCOMPLETE;
+    return PartialEntry.State.of(state) == PartialEntry.State.INCOMPLETE;
+  }
+
+  /** Writes the {@link GapRecord} once for each checkpoint. A failure never stops the sink. */
+  public void recordGap() throws InterruptedException {
+    long writtenAt = progress();
+    try {
+      if (writtenAt != gapRecordedAt) {
+        gap.write(writtenAt);
+        gapRecordedAt = writtenAt;
+      }
+    } catch (RsmException e) {
+      gapRecordedAt = e.retriable() ? gapRecordedAt : writtenAt;
+      LOG.debug("{}", e.getMessage());
+    }
   }
 
   /** Returns whether the changes can join the pending batch. */
@@ -583,7 +604,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       }
       flush();
       foreignKeys.refresh();
-      return !overtaken && isComplete();
+      return !overtaken && !isIncomplete();
     }
 
     @Override

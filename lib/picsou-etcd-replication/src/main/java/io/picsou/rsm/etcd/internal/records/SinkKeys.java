@@ -50,6 +50,11 @@ public record SinkKeys(String prefix, String log) {
     return key("unchanged/");
   }
 
+  /** Returns the key of the {@link GapRecord}. */
+  public ByteString gap() {
+    return key("gap/");
+  }
+
   /** Returns the key that holds a {@link PartialEntry}. */
   public ByteString partial() {
     return key("partial/");
