@@ -21,6 +21,7 @@ import io.picsou.pair.internal.progress.ProgressOutput;
 import io.picsou.pair.internal.rest.RegisteredConnector;
 import io.picsou.pair.internal.rest.RestSecurity;
 import io.picsou.rsm.etcd.internal.failover.CopyProgress;
+import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.failover.SiteStatus;
 import io.picsou.rsm.etcd.internal.failover.StandbyHistory;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
@@ -91,6 +92,15 @@ final class PairStatusCommand implements Callable<Integer> {
       Side side, Side source, ConnectCluster cluster, Map<ConnectorRole, RegisteredConnector> found)
       implements Response {}
 
+  /**
+   * How an incomplete copy advances.
+   *
+   * @param percent how much of it is done, or null if that is unknown
+   */
+  private record Filling(Integer percent, boolean isPaced) {
+    static final Filling UNKNOWN = new Filling(null, false);
+  }
+
   @Override
   public Integer call() throws IOException, InterruptedException {
     Pair pair = file.read();
@@ -158,21 +168,22 @@ final class PairStatusCommand implements Callable<Integer> {
     return problems;
   }
 
-  /** Returns how much of the copy is done, or null if that is unknown. */
-  private Integer askPercent(PairLink given) throws InterruptedException {
-    Callable<List<Integer>> query =
+  private Filling askFilling(PairLink given) throws InterruptedException {
+    Callable<List<Filling>> query =
         () -> {
           try (PairSession session = open(given.pair(), login.security())) {
             session.contactEtcd();
             PairLink link = session.logNames().current(given, /* sourceIsLost= */ true);
-            return CopyProgress.read(session.site(link, link.from()), session.site(link, link.to()))
-                .map(CopyProgress::percent)
-                .stream()
-                .toList();
+            Site primary = session.site(link, link.from());
+            Site standby = session.site(link, link.to());
+            return List.of(
+                new Filling(
+                    CopyProgress.read(primary, standby).map(CopyProgress::percent).orElse(null),
+                    CopyProgress.isPaced(primary, standby)));
           }
         };
     return new ParallelQuery(Duration.ofSeconds(timeoutSeconds))
-        .run(Map.of("The etcd clusters", query)).stream().findFirst().orElse(null);
+        .run(Map.of("The etcd clusters", query)).stream().findFirst().orElse(Filling.UNKNOWN);
   }
 
   private static List<Response> askWorkers(Pair pair, RestSecurity security, Side side)
@@ -214,11 +225,15 @@ final class PairStatusCommand implements Callable<Integer> {
     }
     PairLink link = linkFrom(pair, primaries.get(0));
     SiteStatus copy = sites.get(link.to());
+    Filling filling =
+        copy != null && copy.isIncomplete() && sites.containsKey(link.from())
+            ? askFilling(link)
+            : Filling.UNKNOWN;
     if (copy != null) {
       if (copy.isStandby() && sites.containsKey(link.from())) {
         problems.addAll(historyProblems(link));
       }
-      checkCopy(link, copy, problems);
+      checkCopy(link, copy, filling, problems);
     }
     Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);
     Map<Side, ConnectCluster> clusters = new HashMap<>();
@@ -246,7 +261,7 @@ final class PairStatusCommand implements Callable<Integer> {
         link.from().name(),
         hasCopy ? link.to().name() : null,
         hasCopy ? copy.ageSeconds() : null,
-        hasCopy && copy.isIncomplete() && sites.containsKey(link.from()) ? askPercent(link) : null,
+        filling.percent(),
         placement.survives(),
         problems,
         Stream.concat(
@@ -304,9 +319,20 @@ final class PairStatusCommand implements Callable<Integer> {
         && (other == null || other.record() == null || !other.record().supersedes(own.record()));
   }
 
-  private void checkCopy(PairLink link, SiteStatus copy, List<String> problems) {
+  private void checkCopy(PairLink link, SiteStatus copy, Filling filling, List<String> problems) {
+    String start =
+        "picsou connect start %s %s %s".formatted(link.pair().argument(), link.from(), link.to());
     if (!copy.isStandby()) {
-      problems.add("%s is not a standby of %s.".formatted(link.to(), link.from()));
+      problems.add(
+          "%s is not a standby of %s. To make it one, run: %s"
+              .formatted(link.to(), link.from(), start));
+    } else if (copy.hasGap() || filling.isPaced()) {
+      problems.add(
+          "The copy in %s is %s, and waits for a paced snapshot, which can take hours. To catch up now, run: %s"
+              .formatted(
+                  link.to(),
+                  copy.isIncomplete() ? "incomplete" : "complete up to a gap in its topic",
+                  start));
     } else if (copy.isIncomplete()) {
       problems.add(
           "The copy in %s is incomplete. If it advances slowly, run picsou connect start."

@@ -260,6 +260,8 @@ class FailoverCommandIT {
 
       // A sink that refills a wiped standby from the topic records this.
       second.put("picsou/applied/state/a", "v1 incomplete");
+      assertThat(operator.connect(1, "status"))
+          .contains("is incomplete, and waits for a paced snapshot", "picsou connect start");
       operator.connect(0, "start", "a", "b");
       assertThat(SnapshotMarker.parse(first.get("picsou/applied/snapshot/a").getValue()).isPaced())
           .isFalse();

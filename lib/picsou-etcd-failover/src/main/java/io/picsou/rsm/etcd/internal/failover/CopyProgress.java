@@ -52,6 +52,28 @@ public record CopyProgress(long copied, long total) {
     return Optional.of(new CopyProgress(copied, total));
   }
 
+  /**
+   * Returns whether an incomplete standby has reached a paced snapshot that the primary has not
+   * finished.
+   */
+  public static boolean isPaced(Site primary, Site standby) throws InterruptedException {
+    ClusterState state = new RoleStore(standby).read(primary).state();
+    KeyValue stored =
+        Requests.ifAllowed(
+            () ->
+                primary
+                    .etcd()
+                    .get("reading the snapshot marker", standby.sinkKeys().snapshotMarker(), 0));
+    if (stored == null
+        || !state.hasOwnCheckpoint()
+        || !SnapshotMarker.isPacing(stored.getValue())) {
+      return false;
+    }
+    long revision = state.checkpoint().revision();
+    return revision == 0
+        || revision >= SnapshotMarker.find(stored.getValue()).map(SnapshotMarker::start).orElse(0L);
+  }
+
   /** The entry that ends a snapshot has no changes, so a sink may take long to record it. */
   private static boolean hasAppliedLastChunk(Site standby, Checkpoint checkpoint)
       throws InterruptedException {

@@ -2,6 +2,7 @@ package io.picsou.rsm.etcd.internal.failover;
 
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
+import io.picsou.rsm.etcd.internal.records.GapRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import java.time.Instant;
 
@@ -10,22 +11,24 @@ import java.time.Instant;
  *
  * @param record its effective role record, or null
  * @param isStandby whether it has the checkpoint of the site's own log
+ * @param hasGap whether its sink waits for a snapshot, because the topic lacks the next entry
  * @param ageSeconds the age of that copy, or null if it is unknown
  */
 public record SiteStatus(
-    RoleRecord record, boolean isStandby, boolean isIncomplete, Double ageSeconds) {
+    RoleRecord record, boolean isStandby, boolean isIncomplete, boolean hasGap, Double ageSeconds) {
   /** Reads the site without contacting its peer. */
   public static SiteStatus read(Site site) throws InterruptedException {
     ClusterState state = new RoleStore(site).read(null).state();
     if (state.checkpoint() == null || !state.checkpoint().key().equals(site.checkpointKey())) {
-      return new SiteStatus(state.record(), false, false, null);
+      return new SiteStatus(state.record(), false, false, false, null);
     }
     Double age =
         CopyAge.read(site.etcd(), CopyAge.key(site.config(), site.checkpointKey()))
             .map(time -> CopyAge.seconds(time, Instant.now()))
             .filter(seconds -> !seconds.isNaN())
             .orElse(null);
-    return new SiteStatus(state.record(), true, state.checkpoint().isIncomplete(), age);
+    boolean hasGap = !site.isMirror() && new GapRecord(site.etcd(), site.sinkKeys()).isCurrent();
+    return new SiteStatus(state.record(), true, state.checkpoint().isIncomplete(), hasGap, age);
   }
 
   /** Whether its record makes it the primary. A later promotion elsewhere may have replaced it. */
