@@ -48,7 +48,7 @@ record ConnectorDrain(
    * @return whether entries may arrive because of that, or from the primary's workers
    */
   boolean begin() throws InterruptedException {
-    if (Handover.isUnfinished(link, found)) {
+    if (LinkUpdate.hasUnfinishedHandover(link, found)) {
       return false;
     }
     Map<ConnectorRole, RegisteredConnector> atStandby = workers.observe(link, link.to());
@@ -92,7 +92,7 @@ record ConnectorDrain(
    * write.
    */
   long findEndOfSourceTopic() throws InterruptedException {
-    if (!found.containsKey(ETCD_SOURCE) || Handover.isUnfinished(link, found)) {
+    if (!found.containsKey(ETCD_SOURCE) || LinkUpdate.hasUnfinishedHandover(link, found)) {
       return 0;
     }
     boolean stops = !link.pair().isDeclared() && runningTasks(found.get(ETCD_SOURCE)) > 0;
@@ -119,7 +119,7 @@ record ConnectorDrain(
    * @param lastAtSource the last entry that the primary's topic is known to have, or 0
    */
   Result finish(Standby standby, long lastAtSource) throws InterruptedException {
-    if (Handover.isUnfinished(link, found)) {
+    if (LinkUpdate.hasUnfinishedHandover(link, found)) {
       return new Result(
           Verdict.UNVERIFIED,
           "an interrupted handover has drained the topics, and its connectors must stay stopped");

@@ -4,8 +4,14 @@ import static io.picsou.pair.internal.model.ConnectorRole.ETCD_SINK;
 import static io.picsou.pair.internal.model.ConnectorRole.ETCD_SOURCE;
 import static io.picsou.pair.internal.model.ConnectorRole.PICSOU_SOURCE;
 
+import io.picsou.connect.config.RecordSettings;
+import io.picsou.pair.internal.control.Remedy.Backlog;
+import io.picsou.pair.internal.control.Remedy.Need;
 import io.picsou.pair.internal.model.ConnectorRole;
 import io.picsou.pair.internal.model.PairLink;
+import io.picsou.pair.internal.model.SettingKind;
+import io.picsou.pair.internal.planner.Action.Call;
+import io.picsou.pair.internal.planner.Action.Operation;
 import io.picsou.pair.internal.planner.Action.Result;
 import io.picsou.pair.internal.planner.Action.Verdict;
 import io.picsou.pair.internal.planner.Goal;
@@ -13,26 +19,21 @@ import io.picsou.pair.internal.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.records.DrainReport;
+import io.picsou.rsm.etcd.internal.records.DrainReport.State;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
- * Resumes a link from the standby's checkpoint, after Kafka or Connect has lost records, topics,
- * offsets or connectors. The sink first applies what is left in its topic, and the primary must
- * then still have the standby's history.
+ * Resumes a link at the standby's checkpoint, for a handover or after Kafka has lost data. It
+ * drains the topics, stops the connectors, and applies a {@link Remedy}. The link keeps its ID and
+ * its numbering, so the checkpoint stays valid.
  *
- * <p>Normally a {@link Handover} follows. But a cut line looks like a loss in the primary's topic,
- * and that topic may have revisions that the primary has compacted. So in these cases the link
- * keeps its topics, and its sources go back to the checkpoint where they can:
- *
- * <ul>
- *   <li>The primary cannot replay the revisions. A snapshot is appended, in case the topic lacks
- *       them too.
- *   <li>The standby's topic may have entries that the sink has not read.
- *   <li>An earlier repair at the same checkpoint has not helped.
- * </ul>
+ * <p>The connectors' settings record the progress. While all four have the same generation, their
+ * offsets fit their topics, and any command may start them. Otherwise the old topics are drained,
+ * and all four stay stopped until a handover to an unused generation completes.
  *
  * @param timeout the longest time to wait without progress
  */
@@ -44,14 +45,20 @@ record LinkRepair(
     Replication.Primary primary,
     Replication.Repairs repairs,
     Duration timeout) {
-  /**
-   * The topic may be gone, so the drain waits longer only if the link must leave unread entries
-   * behind.
-   */
+  /** The topic may be gone, so the first drain does not get the whole timeout. */
   private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(10);
+
+  /** The settings by which a sink finds the records of its generation. */
+  private static final Set<String> TOPIC_SETTINGS =
+      Set.of("topics", RecordSettings.LINK_ID, "tasks.max");
+
+  /** The result of a drain, with the last entry that the standby's side has received. */
+  private record Drain(Backlog backlog, long received, String problem) {}
 
   /** Why a link is repaired. */
   enum Damage {
+    /** Only the update needs a handover. */
+    NONE,
     /** All tasks run, but no entry arrives. */
     SUSPECTED,
     /** The receivers have no offsets, or the standby's topic has lost entries. */
@@ -94,93 +101,215 @@ record LinkRepair(
   }
 
   /**
-   * Whether the sink has applied all that it can after a drain, so that entries which it still
-   * lacks are lost.
-   */
-  static boolean hasReadItsTopic(RegisteredConnector sink, Standby standby)
-      throws InterruptedException {
-    long finished =
-        standby.reports().values().stream()
-            .filter(
-                each ->
-                    each.state() == DrainReport.State.END
-                        || each.state() == DrainReport.State.EMPTY)
-            .count();
-    return sink != null
-        && (sink.lacksEntries() || (sink.failures().isEmpty() && finished >= sink.maxTasks()));
-  }
-
-  /**
-   * Repairs the link, applies the update, and starts the connectors.
-   *
-   * @param found the four connectors
-   * @return the entry after which the link resumes
+   * Applies the update to the four connectors, starts them, and returns the entry after which the
+   * link resumes.
    */
   long run(Map<ConnectorRole, RegisteredConnector> found, Damage damage)
       throws InterruptedException {
     PairLink link = update.link();
-    // Nothing is stopped unless the primary's workers can reach their Kafka cluster.
-    workers.offsets(link, ETCD_SOURCE);
-    workers.say("Repairing the link from the checkpoint of %s.".formatted(link.to().name()));
+    Need need = Need.CHANGE;
+    if (damage == Damage.NONE) {
+      announce(update);
+    } else {
+      // Nothing is stopped unless the primary's workers can reach their Kafka cluster.
+      workers.offsets(link, ETCD_SOURCE);
+      workers.say("Repairing the link from the checkpoint of %s.".formatted(link.to().name()));
+      need =
+          update.needsHandover() || damage == Damage.UNUSABLE_TOPICS ? Need.REPLACEMENT : Need.LOSS;
+    }
     try {
-      boolean needsHandover = update.needsHandover() || damage == Damage.UNUSABLE_TOPICS;
-      boolean isDrained =
-          Handover.isUnfinished(link, found) || drain(found.get(ETCD_SINK), DRAIN_TIMEOUT);
-      long received = Math.max(reconciler.received(), workers.lastSequence(link, PICSOU_SOURCE));
-      isDrained |= received <= standby.checkpoint();
-      if (!isDrained
-          && needsHandover
-          && (found.get(PICSOU_SOURCE).lacksPartition() || !drain(found.get(ETCD_SINK), timeout))) {
-        workers.say(
-            "warning: The sink cannot read entries %d to %d from the topic %s. %s sends its own history instead."
-                .formatted(
-                    standby.checkpoint() + 1,
-                    received,
-                    found.get(ETCD_SINK).setting("topics"),
-                    link.from().name()));
+      Drain drain = drain(found, need, DRAIN_TIMEOUT);
+      if (need != Need.LOSS
+          && !found.get(PICSOU_SOURCE).lacksPartition()
+          && isWorthWaiting(drain)) {
+        drain = drain(found, need, timeout);
       }
       reconciler.require(new Goal.Stopped(ConnectorRole.STOP_ORDER));
-      List<Map<String, Object>> stored = workers.offsets(link, ETCD_SOURCE);
-      repairs.requireHistory(SourceOffsets.lastRevision(stored, received, link.baseRevision()));
       long checkpoint = standby.checkpoint();
-      for (RegisteredConnector each : found.values()) {
-        // Such a topic is intact, and has the only copy of the revisions that the primary has
-        // compacted.
-        if (each.lacksZstd() && !canReplayAfter(sourceOffset(checkpoint, stored))) {
-          throw RsmException.fatal(String.join(" ", each.failures()));
-        }
-      }
-      resumeAt(new Handover.Start(checkpoint, sourceOffset(checkpoint, stored)), damage, isDrained);
-      repairs.recordRepair(checkpoint);
+      boolean isRepeated =
+          need == Need.LOSS && damage == Damage.SUSPECTED && repairs.wasRepairedAt(checkpoint);
+      resumeAt(checkpoint, isRepeated ? Need.REPEATED_STALL : need, drain);
       return checkpoint;
     } catch (RsmException e) {
-      restartAfter(e, found);
+      restartAfter(e, found, need);
       throw e;
     }
   }
 
-  private void resumeAt(Handover.Start start, Damage damage, boolean isDrained)
+  /**
+   * A silent sink may have lost its topic, so it gets more time only if the primary cannot replace
+   * its entries.
+   */
+  private boolean isWorthWaiting(Drain drain) throws InterruptedException {
+    return switch (drain.backlog()) {
+      case STUCK, BLOCKED -> true;
+      case SILENT -> !canReplayAfter(sourceOffset(standby.checkpoint()));
+      default -> false;
+    };
+  }
+
+  /** An unverified drain is enough, because the sources repeat all entries after the checkpoint. */
+  private Drain drain(Map<ConnectorRole, RegisteredConnector> found, Need need, Duration limit)
       throws InterruptedException {
     PairLink link = update.link();
-    boolean isRepeated = damage == Damage.SUSPECTED && repairs.wasRepairedAt(start.checkpoint());
-    boolean canReplay = canReplayAfter(start.sourceOffset());
-    if (!update.needsHandover()) {
-      boolean areUsable = damage != Damage.UNUSABLE_TOPICS;
-      boolean isRewound = rewind(start, canReplay || !areUsable);
-      if (!isRewound || (areUsable && (isRepeated || !canReplay || !isDrained))) {
-        keepTopics(isRepeated && isRewound && canReplay);
-        return;
+    if (LinkUpdate.hasUnfinishedHandover(link, found)) {
+      return new Drain(Backlog.NONE, workers.lastSequence(link, PICSOU_SOURCE), "");
+    }
+    RegisteredConnector sink = found.get(ETCD_SINK);
+    Map<String, String> settings =
+        sink.settingsWith(update.settings(ETCD_SINK), key -> suitsOldTopic(key, sink));
+    // Only an intact link delivers the primary's topic. The receivers of another may lack their
+    // offsets.
+    boolean delivers = need == Need.CHANGE;
+    Map<ConnectorRole, Map<String, String>> carriers =
+        LinkUpdate.settingsOf(delivers ? found : Map.of());
+    if (carriers.remove(ETCD_SOURCE) != null) {
+      reconciler.require(new Goal.Stopped(List.of(ETCD_SOURCE)));
+    }
+    carriers.put(ETCD_SINK, settings);
+    reconciler.require(new Goal.Running(carriers, Goal.Move.IF_ALL_ARE_LOST));
+    long sent = delivers ? workers.lastSequence(link, ETCD_SOURCE) : 0;
+    boolean isUnused =
+        delivers && (standby.hasUnusedTopic() || workers.lastSequence(link, PICSOU_SOURCE) == 0);
+    Result result =
+        reconciler.run(
+            new Goal.Drained(
+                settings, sink.runsAllTasks(), sent, /* isFinal= */ true, isUnused, limit),
+            standby);
+    long received = Math.max(reconciler.received(), workers.lastSequence(link, PICSOU_SOURCE));
+    Backlog backlog = backlog(result.verdict(), sent, received);
+    for (RegisteredConnector each : found.values()) {
+      if (each.lacksZstd() && !delivers && backlog != Backlog.BLOCKED) {
+        return new Drain(Backlog.UNDECODABLE, received, String.join(" ", each.failures()));
       }
     }
-    if (!canReplay) {
-      workers.say(
-          "warning: %s has compacted the revisions that %s lacks, or is too far ahead. %2$s may be incomplete until a snapshot has ended."
-              .formatted(link.from().name(), link.to().name()));
+    return new Drain(backlog, received, result.reason());
+  }
+
+  /**
+   * Whether the sink gets a new setting before the drain, because the old one may be what stops it.
+   * Another converter or consumer group may not fit the old records, so only a failed sink tries
+   * it.
+   */
+  private static boolean suitsOldTopic(String key, RegisteredConnector sink) {
+    return sink.failures().isEmpty()
+        ? !SettingKind.of(key).equals(Optional.of(SettingKind.HANDOVER))
+        : !TOPIC_SETTINGS.contains(key);
+  }
+
+  private Backlog backlog(Verdict verdict, long sent, long received) throws InterruptedException {
+    long checkpoint = standby.checkpoint();
+    if (verdict != Verdict.FAILED) {
+      return sent > checkpoint ? Backlog.UNDELIVERED : Backlog.NONE;
     }
-    Handover handover =
-        new Handover(workers, update.withHandover(), reconciler, standby, primary, timeout);
-    handover.announce();
-    handover.finish(start);
+    RegisteredConnector sink = workers.find(update.link()).get(ETCD_SINK);
+    if (sink == null || !(sink.failures().isEmpty() || sink.lacksEntries() || sink.lacksZstd())) {
+      return Backlog.BLOCKED;
+    }
+    List<State> states = standby.reports().values().stream().map(DrainReport::state).toList();
+    long finished = states.stream().filter(Set.of(State.END, State.EMPTY)::contains).count();
+    if (sink.lacksEntries() || (sink.failures().isEmpty() && finished >= sink.maxTasks())) {
+      return Backlog.LOST;
+    }
+    if (Math.max(sent, received) <= checkpoint) {
+      return Backlog.NONE;
+    }
+    return sink.runsAllTasks() && states.isEmpty() ? Backlog.SILENT : Backlog.STUCK;
+  }
+
+  private void resumeAt(long checkpoint, Need need, Drain drain) throws InterruptedException {
+    PairLink link = update.link();
+    List<Map<String, Object>> stored = workers.offsets(link, ETCD_SOURCE);
+    boolean isDrained = drain.backlog() == Backlog.NONE || drain.backlog() == Backlog.UNDELIVERED;
+    // The source of an intact link checks the primary's history by its own offset.
+    Optional<Map<String, Object>> intact =
+        SourceOffsets.ofEtcdSource(checkpoint, stored)
+            .filter(each -> need == Need.CHANGE && isDrained);
+    if (intact.isEmpty()) {
+      repairs.requireHistory(
+          SourceOffsets.lastRevision(stored, drain.received(), link.baseRevision()));
+    }
+    Map<String, Object> offset = intact.isPresent() ? intact.get() : sourceOffset(checkpoint);
+    boolean canReplay = canReplayAfter(offset);
+
+    Remedy remedy = Remedy.choose(need, drain.backlog(), canReplay);
+    if (remedy != Remedy.REFUSE
+        && !update.needsHandover()
+        && !rewind(checkpoint, offset, canReplay || remedy == Remedy.NEW_TOPICS)) {
+      remedy = Remedy.choose(Need.LOSS_WITH_FIXED_OFFSETS, drain.backlog(), canReplay);
+    }
+    LinkUpdate next = remedy == Remedy.NEW_TOPICS ? update.withHandover() : update;
+    switch (remedy) {
+      case REFUSE -> throw refusal(drain, SourceOffsets.revision(offset, link.baseRevision()));
+      case REWIND ->
+          workers.say(
+              "The link keeps its topics, because the last repair has not helped. Check the line between the sites, and the brokers.");
+      case SNAPSHOT -> {
+        workers.say(
+            "The link keeps its topics, and sends their entries again. A snapshot follows them.");
+        primary.requestSnapshot(/* isUrgent= */ true);
+      }
+      case NEW_TOPICS -> {
+        if (!isDrained && drain.backlog() != Backlog.LOST && drain.received() > checkpoint) {
+          workers.say(
+              "warning: The sink cannot read entries %d to %d from its topic. %s sends its own history instead."
+                  .formatted(checkpoint + 1, drain.received(), link.from().name()));
+        }
+        if (intact.isEmpty() && !canReplay) {
+          workers.say(
+              "warning: %s has compacted the revisions that %s lacks, or is too far ahead. %2$s may be incomplete until a snapshot has ended."
+                  .formatted(link.from().name(), link.to().name()));
+        }
+        if (need != Need.CHANGE) {
+          announce(next);
+        }
+        handOver(next, checkpoint, offset);
+      }
+    }
+    reconciler.require(next.running(Goal.Move.ALWAYS));
+    if (intact.isEmpty()) {
+      repairs.recordRepair(checkpoint);
+    }
+  }
+
+  private RsmException refusal(Drain drain, long revision) {
+    PairLink link = update.link();
+    String problem =
+        switch (drain.backlog()) {
+          case UNDELIVERED ->
+              "The link must deliver its entries first, because %s has compacted the revisions after %d or is too far ahead. %s would be incomplete until a snapshot has ended."
+                  .formatted(link.from().name(), revision, link.to().name());
+          case SILENT ->
+              drain.problem()
+                  + " If its topic is lost, first run this command with the previous pair file.";
+          default -> drain.problem();
+        };
+    return RsmException.fatal(
+        "%s%nThe link keeps its members and topics. Fix that and repeat this command, or %s"
+            .formatted(problem, LinkUpdate.newCopy(link)));
+  }
+
+  private void announce(LinkUpdate next) {
+    workers.say("Handing the link over to %s.".formatted(next.goal()));
+    next.warnOfReverseTopics();
+  }
+
+  /** No offset changes before the generations differ, or after they are equal again. */
+  private void handOver(LinkUpdate next, long checkpoint, Map<String, Object> offset)
+      throws InterruptedException {
+    standby.recordNewTopic();
+    configure(next, ETCD_SINK);
+    workers.moveReplicas(next.link(), PICSOU_SOURCE, SourceOffsets.ofReceiver(checkpoint));
+    configure(next, PICSOU_SOURCE);
+    workers.moveReplicas(next.link(), ETCD_SOURCE, offset);
+    configure(next, ETCD_SOURCE);
+    // A source that cannot replay the missing revisions asks for full speed itself.
+    primary.requestSnapshot(/* isUrgent= */ false);
+    configure(next, ConnectorRole.PICSOU_SINK);
+  }
+
+  private void configure(LinkUpdate next, ConnectorRole role) throws InterruptedException {
+    workers.change(next.link(), new Call(Operation.CONFIGURE, role, next.settings(role)));
   }
 
   /**
@@ -188,13 +317,12 @@ record LinkRepair(
    * if the workers forbid it. A handover would then stop halfway, but a snapshot can still heal the
    * link.
    */
-  private boolean rewind(Handover.Start start, boolean includesEtcdSource)
+  private boolean rewind(long checkpoint, Map<String, Object> offset, boolean includesEtcdSource)
       throws InterruptedException {
     try {
-      workers.moveReplicas(
-          update.link(), PICSOU_SOURCE, SourceOffsets.ofReceiver(start.checkpoint()));
+      workers.moveReplicas(update.link(), PICSOU_SOURCE, SourceOffsets.ofReceiver(checkpoint));
       if (includesEtcdSource) {
-        workers.moveReplicas(update.link(), ETCD_SOURCE, start.sourceOffset());
+        workers.moveReplicas(update.link(), ETCD_SOURCE, offset);
       }
       return true;
     } catch (RsmException e) {
@@ -208,50 +336,12 @@ record LinkRepair(
     }
   }
 
-  private void keepTopics(boolean isRepeated) throws InterruptedException {
-    if (isRepeated) {
-      workers.say(
-          "The link keeps its topics, because the last repair has not helped. Check the line between the sites, and the brokers.");
-    } else {
-      workers.say(
-          "The link keeps its topics, and sends their entries again. A snapshot follows them.");
-      primary.requestSnapshot(/* isUrgent= */ true);
-    }
-    reconciler.require(update.running(Goal.Move.ALWAYS));
-  }
-
-  /** Returns whether the sink has applied all that its topic can supply. */
-  private boolean drain(RegisteredConnector sink, Duration limit) throws InterruptedException {
-    Map<String, String> settings = Handover.settingsForDrain(sink, update);
-    reconciler.require(Goal.Running.of(ETCD_SINK, settings));
-    Result result =
-        reconciler.run(
-            new Goal.Drained(
-                settings,
-                sink.runsAllTasks(),
-                0,
-                /* isFinal= */ true,
-                /* isUnused= */ false,
-                limit),
-            standby);
-    RegisteredConnector drained = workers.find(update.link()).get(ETCD_SINK);
-    if (result.verdict() == Verdict.FAILED
-        && (drained == null
-            || !(drained.failures().isEmpty() || drained.lacksEntries() || drained.lacksZstd()))) {
-      repairs.requireHistory(0);
-      throw RsmException.fatal(
-          "%s%nThe link keeps its topics. Fix that, then repeat this command."
-              .formatted(result.reason()));
-    }
-    return result.verdict() == Verdict.REACHED || hasReadItsTopic(drained, standby);
-  }
-
   /**
    * A stored offset has more evidence of the primary's history, but it may be lost, or older than a
    * compaction.
    */
-  private Map<String, Object> sourceOffset(long checkpoint, List<Map<String, Object>> stored)
-      throws InterruptedException {
+  private Map<String, Object> sourceOffset(long checkpoint) throws InterruptedException {
+    List<Map<String, Object>> stored = workers.offsets(update.link(), ETCD_SOURCE);
     Map<String, Object> offset = SourceOffsets.ofEtcdSource(checkpoint, stored).orElse(Map.of());
     if (SourceOffsets.sequence(offset) == checkpoint
         || (!offset.isEmpty() && canReplayAfter(offset))) {
@@ -265,13 +355,14 @@ record LinkRepair(
     return primary.canReplayAfter(SourceOffsets.revision(offset, update.link().baseRevision()));
   }
 
-  /** Lets those connectors continue that had tasks, unless a handover has begun. */
-  private void restartAfter(RsmException failure, Map<ConnectorRole, RegisteredConnector> before)
+  /** Starts the connectors unless a handover has begun. In a damaged link, stopped ones stay so. */
+  private void restartAfter(
+      RsmException failure, Map<ConnectorRole, RegisteredConnector> before, Need need)
       throws InterruptedException {
     try {
       Map<ConnectorRole, RegisteredConnector> now = workers.find(update.link());
-      if (!Handover.isUnfinished(update.link(), now)) {
-        now.keySet().removeIf(role -> before.get(role).tasks().isEmpty());
+      if (!LinkUpdate.hasUnfinishedHandover(update.link(), now)) {
+        now.keySet().removeIf(role -> need != Need.CHANGE && before.get(role).tasks().isEmpty());
         reconciler.require(new Goal.Running(LinkUpdate.settingsOf(now), Goal.Move.ALWAYS));
       }
     } catch (RsmException e) {

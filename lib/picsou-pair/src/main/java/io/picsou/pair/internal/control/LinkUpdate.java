@@ -108,9 +108,19 @@ final class LinkUpdate {
       generation = Math.max(generation, link.generationOf(role, registered.get(role)));
     }
     LinkUpdate inPlace = new LinkUpdate(workers, link.inGeneration(generation), registered, false);
-    return Handover.isUnfinished(link, found) || !inPlace.changes(SettingKind.HANDOVER).isEmpty()
+    return hasUnfinishedHandover(link, found) || !inPlace.changes(SettingKind.HANDOVER).isEmpty()
         ? inPlace.withHandover()
         : inPlace;
+  }
+
+  /** Whether some connectors of a link show that a handover was interrupted. */
+  static boolean hasUnfinishedHandover(
+      PairLink link, Map<ConnectorRole, RegisteredConnector> found) {
+    return found.entrySet().stream()
+            .map(each -> link.generationOf(each.getKey(), each.getValue().settings()))
+            .distinct()
+            .count()
+        > 1;
   }
 
   /** Returns the same update in new topics. */

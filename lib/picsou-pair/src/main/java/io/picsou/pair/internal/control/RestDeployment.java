@@ -10,14 +10,12 @@ import io.picsou.pair.internal.planner.Goal;
 import io.picsou.pair.internal.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.RefusedException;
-import io.picsou.rsm.etcd.internal.failover.RepairNeededException;
 import io.picsou.rsm.etcd.internal.failover.RepairStore;
 import io.picsou.rsm.etcd.internal.failover.Replication.Position;
 import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** Changes the connectors through Connect's REST API. Not thread-safe. */
 final class RestDeployment implements Deployment {
@@ -136,19 +134,9 @@ final class RestDeployment implements Deployment {
       LinkRepair.findLostOffsets(workers, link, found, standby.checkpoint())
           .ifPresent(damage::report);
     }
-    Optional<Damage> known = damage.take();
-    if (known.isPresent()) {
-      repair(found, standby, known.get());
-    } else if (update.needsHandover()) {
-      try {
-        health.onNewTopics(
-            new Handover(
-                    workers, update, reconciler, standby, session.primary(link), session.timeout())
-                .run(found));
-      } catch (RepairNeededException e) {
-        damage.report(Damage.AT_STANDBY);
-        throw e;
-      }
+    Damage known = damage.take().orElse(Damage.NONE);
+    if (known != Damage.NONE || update.needsHandover()) {
+      repair(found, standby, known);
     } else {
       // A link that only has to deliver its last entries needs no more than a majority of its
       // tasks.
@@ -183,7 +171,7 @@ final class RestDeployment implements Deployment {
     } catch (RsmException e) {
       if (known != Damage.SUSPECTED
           || e instanceof RefusedException
-          || Handover.isUnfinished(link, workers.find(link))) {
+          || LinkUpdate.hasUnfinishedHandover(link, workers.find(link))) {
         throw e;
       }
       session.say("warning: The link was not repaired: " + e.getMessage());

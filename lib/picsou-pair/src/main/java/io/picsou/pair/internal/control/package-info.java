@@ -11,7 +11,8 @@
  * {@link ConnectorDrain} applies what is left in the topics after the primary is lost.
  *
  * <p>{@link LinkUpdate} compares a registered link with the pair file. It refuses the differences,
- * applies them in place, or leaves them to a {@link Handover}, which moves the link to new topics.
+ * applies them in place, or leaves them to a {@link LinkRepair}, which moves the link to new
+ * topics.
  *
  * <p>The commands keep no state of their own. They observe etcd and the workers each time, so an
  * interrupted command can be repeated.

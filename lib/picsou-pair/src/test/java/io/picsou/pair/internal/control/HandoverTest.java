@@ -14,7 +14,6 @@ import io.picsou.pair.internal.planner.Action.Verdict;
 import io.picsou.pair.internal.planner.Goal;
 import io.picsou.pair.internal.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.internal.failover.Replication;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -37,22 +36,7 @@ class HandoverTest {
   static final Duration TIMEOUT = Duration.ofMinutes(2);
 
   private LinkModel model;
-  private final FakePrimary primary = new FakePrimary();
-
-  private static final class FakePrimary implements Replication.Primary {
-    int snapshotRequests;
-    long compacted;
-
-    @Override
-    public void requestSnapshot(boolean isUrgent) {
-      snapshotRequests++;
-    }
-
-    @Override
-    public boolean canReplayAfter(long revision) {
-      return revision >= compacted;
-    }
-  }
+  private final ModelClusters primary = new ModelClusters(() -> model.checkpoint());
 
   /** What the operator does after an interruption. */
   private enum Sequel {
@@ -154,7 +138,7 @@ class HandoverTest {
     start(file("012", "0", false), NEVER, null);
 
     assertThat(model.changes()).isEqualTo(changes);
-    assertThat(primary.snapshotRequests).isOne();
+    assertThat(primary.snapshots).isOne();
     assertThat(model.settings(ConnectorRole.PICSOU_SINK))
         .containsEntry("picsou.sending.epoch", "1")
         .containsEntry("topics", "a-to-b-1-1-sent");
@@ -491,7 +475,8 @@ class HandoverTest {
     LinkUpdate update = LinkUpdate.plan(workers, link, found);
     if (update.needsHandover()) {
       model.requestReports();
-      new Handover(workers, update, reconciler, model, primary, TIMEOUT).run(found);
+      new LinkRepair(workers, update, reconciler, model, primary, primary, TIMEOUT)
+          .run(found, LinkRepair.Damage.NONE);
     } else {
       reconciler.require(update.running(Goal.Move.IF_ANY_IS_LOST));
     }

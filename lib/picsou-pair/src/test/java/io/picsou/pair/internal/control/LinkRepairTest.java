@@ -14,9 +14,7 @@ import io.picsou.pair.internal.planner.Action.Verdict;
 import io.picsou.pair.internal.planner.Goal;
 import io.picsou.pair.internal.progress.FakeTime;
 import io.picsou.pair.internal.rest.RegisteredConnector;
-import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.failover.RepairNeededException;
-import io.picsou.rsm.etcd.internal.failover.Replication;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -33,48 +31,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 class LinkRepairTest {
   private static final Duration TIMEOUT = HandoverTest.TIMEOUT;
 
-  private final Clusters clusters = new Clusters();
   private Map<String, String> file = HandoverTest.file("012", "012", false);
   private LinkModel model;
-
-  private final class Clusters implements Replication.Primary, Replication.Repairs {
-    int snapshots;
-    long compacted;
-    long lastRevision = Long.MAX_VALUE;
-    long repairedAt = -1;
-
-    @Override
-    public void requestSnapshot(boolean isUrgent) {
-      snapshots++;
-    }
-
-    @Override
-    public boolean canReplayAfter(long revision) {
-      return revision >= compacted;
-    }
-
-    @Override
-    public long checkpointRevision() {
-      return model.checkpoint() + 1;
-    }
-
-    @Override
-    public void requireHistory(long inTransit) {
-      if (Math.max(inTransit, checkpointRevision()) > lastRevision) {
-        throw RsmException.fatal("the primary has lost writes");
-      }
-    }
-
-    @Override
-    public boolean wasRepairedAt(long checkpoint) {
-      return checkpoint == repairedAt;
-    }
-
-    @Override
-    public void recordRepair(long checkpoint) {
-      repairedAt = checkpoint;
-    }
-  }
+  private final ModelClusters clusters = new ModelClusters(() -> model.checkpoint());
 
   private void begin() {
     model = new LinkModel(file);
@@ -137,11 +96,36 @@ class LinkRepairTest {
     assertThatThrownBy(this::start).hasMessageContaining("the previous pair file");
 
     clusters.compacted = 0;
-    assertThatThrownBy(this::start).isInstanceOf(RepairNeededException.class);
-    repair(LinkModel.link(file), Damage.AT_STANDBY);
+    Duration before = model.now();
+    start();
+    assertThat(model.now().minus(before)).isLessThan(TIMEOUT.dividedBy(2));
 
     model.setCut(false);
     assertFollows();
+  }
+
+  @Test
+  void aHandoverGivesASlowSinkTheWholeTimeout() throws InterruptedException {
+    begin();
+    IntStream.range(0, 3).forEach(each -> model.takeOffline(each, TIMEOUT));
+    file = HandoverTest.file("012", "01", false);
+    clusters.compacted = Long.MAX_VALUE;
+    start();
+
+    assertThat(generation()).isOne();
+    assertFollows();
+  }
+
+  @Test
+  void aHandoverKeepsASilentTopicWithWritesThatThePrimaryHasLost() {
+    begin();
+    model.setCut(true);
+    model.deleteTopic(PICSOU_SOURCE);
+    file = HandoverTest.file("012", "01", false);
+    clusters.lastRevision = model.checkpoint() + 1;
+
+    assertThatThrownBy(this::start).hasMessage("the primary has lost writes");
+    assertThat(generation()).isZero();
   }
 
   @Test
@@ -297,10 +281,8 @@ class LinkRepairTest {
     missing.damage().ifPresent(monitor::report);
     LinkRepair.findLostOffsets(workers, link, found, model.checkpoint()).ifPresent(monitor::report);
     Optional<Damage> damage = monitor.take();
-    if (damage.isPresent()) {
-      repair(link, damage.get());
-    } else if (update.needsHandover()) {
-      new Handover(workers, update, reconciler, model, clusters, TIMEOUT).run(found);
+    if (damage.isPresent() || update.needsHandover()) {
+      repair(link, damage.orElse(Damage.NONE));
     } else {
       reconciler.require(update.running(Goal.Move.IF_ANY_IS_LOST));
       if (model.settle() < model.head()) {
