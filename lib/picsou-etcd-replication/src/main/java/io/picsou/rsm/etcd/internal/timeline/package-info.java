@@ -8,6 +8,7 @@
  * TimelineStore} has written there, and never from an offset.
  *
  * <p>No digest spans a gap in the log. The start of a snapshot therefore carries a {@link Lineage},
- * which says where each {@link Timeline} of the cluster has ended.
+ * which says where each {@link Timeline} of the cluster has ended. Each {@link Witness} in it
+ * covers a revision after the last anchor.
  */
 package io.picsou.rsm.etcd.internal.timeline;
