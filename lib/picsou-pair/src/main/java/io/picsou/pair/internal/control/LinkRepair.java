@@ -208,11 +208,9 @@ record LinkRepair(
     }
     List<State> states = standby.reports().values().stream().map(DrainReport::state).toList();
     long finished = states.stream().filter(Set.of(State.END, State.EMPTY)::contains).count();
-    if (sink.lacksEntries() || (sink.failures().isEmpty() && finished >= sink.maxTasks())) {
+    boolean hasRead = sink.failures().isEmpty() && finished >= sink.maxTasks();
+    if (hasRead || sink.lacksEntries() || Math.max(sent, received) <= checkpoint) {
       return Backlog.LOST;
-    }
-    if (Math.max(sent, received) <= checkpoint) {
-      return Backlog.NONE;
     }
     return sink.runsAllTasks() && states.isEmpty() ? Backlog.SILENT : Backlog.STUCK;
   }

@@ -30,7 +30,7 @@ enum Remedy {
     NONE,
     /** The link has not delivered all of the primary's topic. */
     UNDELIVERED,
-    /** The sink has read its topic, which lacks entries. */
+    /** The drain has failed, but the standby's topic has nothing more to apply. */
     LOST,
     /** The sink runs, but has no partition to report on, as when its topic was deleted. */
     SILENT,

@@ -104,6 +104,22 @@ class LinkRepairTest {
     assertFollows();
   }
 
+  /** The consumers of a deleted topic can keep their group from reading the new one for minutes. */
+  @Test
+  void aStallAfterTheHandoverFromALostTopicCostsNoFurtherTopics() throws InterruptedException {
+    begin();
+    model.settle();
+    model.setCut(true);
+    model.deleteTopic(PICSOU_SOURCE);
+    file = HandoverTest.file("012", "01", false);
+    start();
+    start();
+
+    assertThat(generation()).isOne();
+    model.setCut(false);
+    assertFollows();
+  }
+
   @Test
   void aHandoverGivesASlowSinkTheWholeTimeout() throws InterruptedException {
     begin();
