@@ -71,6 +71,7 @@ final class PromotionDrain {
   /** See {@link Replication#finishDrain}. */
   boolean finish(Position position) throws InterruptedException {
     PairLink link = observer.link();
+    session.beginStep("waiting for the workers and their brokers to report where the topics end");
     List<Map<String, Object>> lostOffsets = observer.lostOffsets();
     long lastAtSource =
         lostOffsets == null

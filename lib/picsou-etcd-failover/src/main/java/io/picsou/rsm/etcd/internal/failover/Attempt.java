@@ -10,6 +10,8 @@ import io.picsou.rsm.etcd.internal.planner.Request;
 import io.picsou.rsm.etcd.internal.planner.Step;
 import io.picsou.rsm.etcd.internal.planner.Step.Side;
 import io.picsou.rsm.etcd.internal.promotion.Ownership;
+import io.picsou.rsm.etcd.internal.promotion.Skip;
+import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import java.time.Duration;
 import java.util.List;
@@ -82,6 +84,7 @@ final class Attempt implements AutoCloseable {
               ? replication.createConnectorsAfter(continuedBase)
               : replication.createConnectors();
     } else if (step instanceof Step.ReadAhead) {
+      awaitRewrite();
       catchUp.readAhead(() -> context.promotionCheck().readAhead(request, observed.target()));
     } else if (step instanceof Step.AwaitCopy) {
       catchUp.awaitCopy();
@@ -89,6 +92,14 @@ final class Attempt implements AutoCloseable {
       throw new IllegalStateException("unexpected step " + step);
     }
     return Outcome.DONE;
+  }
+
+  /** Otherwise the promotion would write the remaining old keys while clients wait. */
+  private void awaitRewrite() throws InterruptedException {
+    if (!catchUp.hasReadAhead() && !context.promotionCheck().promotion().skips(Skip.REWRITE)) {
+      new RewriteWait(context.target(), context.operator())
+          .runIfBegun(new RevisionGap(observed.source().revision(), observed.target().revision()));
+    }
   }
 
   private Outcome writeRecord(Step.WriteRecord step) throws InterruptedException {

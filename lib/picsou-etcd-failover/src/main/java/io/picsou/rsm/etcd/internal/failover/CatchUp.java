@@ -366,6 +366,10 @@ final class CatchUp {
           position = now.position();
           lastStep = step(now);
           quiet.reset();
+          if (total.exceeds(QUIET_PERIOD)) {
+            operator.beginStep(
+                "receiving writes, either from a backlog or from clients that have not stopped");
+          }
           if (total.exceeds(timeout)) {
             throw RsmException.fatal(
                 ("%s is still receiving writes after %d s, so it was not promoted. If its source"
@@ -378,6 +382,10 @@ final class CatchUp {
       }
     }
     drained = replication.finishDrain(this::position);
+  }
+
+  boolean hasReadAhead() {
+    return hasReadAhead;
   }
 
   boolean hasDrained() {

@@ -56,6 +56,7 @@ final class ChangeFeed implements AutoCloseable {
   }
 
   private final KeyIntervals keys;
+  private final ByteString rewriteKey;
   private final int rootBytes;
   private final Predicate<ByteString> filter;
   private final RevisionWatch watch;
@@ -67,6 +68,7 @@ final class ChangeFeed implements AutoCloseable {
   private ChangeFeed(Site site, Predicate<ByteString> filter, long revision) {
     this.keys = site.replicatedKeys();
     this.rootBytes = site.root().size();
+    this.rewriteKey = site.rewriteKey();
     this.filter = filter;
     this.revision = revision;
     this.watch = new ClusterWatch(site.config().withFastFailover(), null);
@@ -109,9 +111,14 @@ final class ChangeFeed implements AutoCloseable {
   }
 
   private synchronized void add(RevisionEvents next) {
+    // Old keys that are written again keep their values and leases.
+    boolean isRewrite =
+        next.events().stream()
+            .anyMatch(
+                each -> each.getKv().getVersion() > 0 && each.getKv().getKey().equals(rewriteKey));
     for (Event event : next.events()) {
       ByteString key = event.getKv().getKey();
-      if (keys.contains(key) && filter.test(key.substring(rootBytes))) {
+      if (!isRewrite && keys.contains(key) && filter.test(key.substring(rootBytes))) {
         ByteString suffix = key.substring(rootBytes);
         changes.put(suffix, Change.of(suffix, event.getKv()));
       }

@@ -218,7 +218,11 @@ record Explanations(Site source, Site target, Operator operator) {
     if (request.skipsDrain() && checkpoint != null) {
       return Optional.of(
           "warning: The drain is skipped, so entries that are still in Kafka are not applied. "
-              + (checkpoint.isIncomplete() ? incompleteCopy() : copyAge(observed.target())));
+              + (checkpoint.isIncomplete() ? incompleteCopy() : copyAge(observed.target()))
+              + (observed.source().isReachable()
+                  ? "%nwarning: %s still responds, and this command does not check that its clients have stopped. A planned switch would lose no write."
+                      .formatted(sourceName())
+                  : ""));
     }
     if (request instanceof Request.Switch
         && observed.source().followsOtherThan(observed.target())) {

@@ -4,13 +4,14 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import io.picsou.rsm.etcd.internal.records.RewriteRecord;
 import io.picsou.rsm.etcd.internal.records.RewriteRecord.State;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.rewrite.OldKeyRewriter;
 import io.picsou.rsm.etcd.internal.scan.KeyCount;
 import java.time.Duration;
 
 /**
- * Waits while the sink of a bumped standby writes its old keys again. The standby can be promoted
- * in any case, so a sink that stops only causes a warning.
+ * Waits while the mirror or sink of a bumped standby writes its old keys again. The standby can be
+ * promoted in any case, so one that stops only causes a warning.
  */
 record RewriteWait(Site standby, Operator operator) {
   /** An idle sink notices a bump within 10 s. */
@@ -18,18 +19,32 @@ record RewriteWait(Site standby, Operator operator) {
 
   private static final Duration POLL = Duration.ofMillis(500);
 
+  /** Waits only if the writes are under way, which an older release never begins. */
+  void runIfBegun(RevisionGap gap) throws InterruptedException {
+    RewriteRecord record =
+        gap.isBumped()
+            ? Requests.ifAllowed(() -> RewriteRecord.parse(readRecord(), standby.replicatedKeys()))
+            : null;
+    if (record != null && record.state() != State.FINISHED) {
+      run(gap);
+    }
+  }
+
+  private KeyValue readRecord() throws InterruptedException {
+    return standby.etcd().get("reading the progress of old keys", standby.rewriteKey(), 0);
+  }
+
   void run(RevisionGap gap) throws InterruptedException {
     if (!gap.isBumped() || gap.isCoveredBy(standby.readFloor())) {
       return;
     }
     operator.beginStep(
-        "waiting for the sink to write the old keys of %s again".formatted(standby.name()));
+        "waiting for replication to write the old keys of %s again".formatted(standby.name()));
     long total = KeyCount.of(standby.etcd(), standby.replicatedKeys(), 0);
     long writtenAt = 0;
     long movedNanos = System.nanoTime();
     while (!gap.isCoveredBy(standby.readFloor())) {
-      KeyValue stored =
-          standby.etcd().get("reading the progress of the sink", standby.sinkKeys().rewrite(), 0);
+      KeyValue stored = readRecord();
       RewriteRecord record = RewriteRecord.parse(stored, standby.replicatedKeys());
       State state = record != null && gap.isCoveredBy(record.floor()) ? record.state() : null;
       if (state == State.FINISHED) {
@@ -45,7 +60,7 @@ record RewriteWait(Site standby, Operator operator) {
         movedNanos = System.nanoTime();
       } else if (System.nanoTime() - movedNanos > STALL.toNanos()) {
         operator.say(
-            "warning: The sink has not written the old keys of %s again, so a promotion takes longer. Check its log, and that its plugins are up to date."
+            "warning: Replication has not written the old keys of %s again, so a promotion takes longer. Check that the mirror or sink runs and is up to date, and read its log."
                 .formatted(standby.name()));
         return;
       }

@@ -118,6 +118,11 @@ public record Site(
     return isMirror() ? new MirrorKeys(root).scanned() : sinkKeys().scanned();
   }
 
+  /** Returns the key that each transaction puts which only writes old keys again. */
+  ByteString rewriteKey() {
+    return isMirror() ? new MirrorKeys(root).rewrite() : sinkKeys().rewrite();
+  }
+
   private RevisionFloor floor() {
     return new RevisionFloor(
         isMirror() ? new MirrorKeys(root).floor() : sinkKeys().floor(), replicatedKeys());

@@ -24,7 +24,7 @@ record Estimate(
   private static final double GRANTS_PER_SECOND = 3_000;
   private static final double LEASED_WRITES_PER_SECOND = 15_000;
   private static final double DEFERRED_KEYS_PER_SECOND = 10_000;
-  private static final double PERMISSION_CHECKS_PER_SECOND = 700_000;
+  private static final double PERMISSION_CHECKS_PER_SECOND = 500_000;
   private static final double REWRITTEN_KEYS_PER_SECOND = 20_000;
   private static final double STORED_BYTES_PER_SECOND = 60e6;
 

@@ -14,6 +14,7 @@ import io.picsou.rsm.etcd.internal.scan.ProgressListener;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 
 /**
  * Recovers the keys whose new leases have expired while a promotion was interrupted. It reads their
@@ -32,7 +33,7 @@ record ExpiredKeys(KvClient etcd, Ownership owner, Standby standby, PromotionPla
    * @param room the bytes by which the database may grow for that
    * @return whether the plan is out of date
    */
-  boolean recover(LeaseKeeper keeper, long room, ProgressListener progress)
+  boolean recover(LeaseKeeper keeper, long room, ProgressListener progress, Consumer<String> out)
       throws InterruptedException {
     LeaseIds ids = LeaseIds.read(etcd, standby);
     if (ids.revision() == 0) {
@@ -51,8 +52,7 @@ record ExpiredKeys(KvClient etcd, Ownership owner, Standby standby, PromotionPla
             .filter(key -> !keeper.holds(newLeases.get(key.lease().id())))
             .filter(key -> manifest != null && manifest.isOlderThan(plan.index().recordedTtl(key)))
             .toList();
-    // The order of the keys cannot be restored once some of their records are deleted.
-    if (expired.isEmpty() || plan.skips(Skip.LEASES) || manifest.isAttached()) {
+    if (expired.isEmpty() || plan.skips(Skip.LEASES)) {
       return !expired.isEmpty();
     }
     long left = room;
@@ -66,10 +66,14 @@ record ExpiredKeys(KvClient etcd, Ownership owner, Standby standby, PromotionPla
       done += window.size();
       progress.onProgress(RECOVERING, done, expired.size());
     }
+    if (left < 0) {
+      out.accept(
+          "warning: Keys have expired since an earlier attempt, and the quota has no room to recover all of them.");
+    }
     return true;
   }
 
-  /** Returns the room that is left. */
+  /** Returns the room that is left, which is negative once a key has not fitted. */
   private long save(List<LeasedKey> keys, long revision, long room) throws InterruptedException {
     List<KeyValue> values = read(Lists.transform(keys, LeasedKey::key), revision);
     List<KeyValue> records =
@@ -86,8 +90,8 @@ record ExpiredKeys(KvClient etcd, Ownership owner, Standby standby, PromotionPla
       long growth = 3 * Storage.growth(2, size);
       boolean wasLeased =
           before.getVersion() > 0 && before.getModRevision() <= record.getModRevision();
-      if (wasLeased && growth <= left && plan.limits().fits(size)) {
-        left -= growth;
+      left -= wasLeased ? growth : 0;
+      if (wasLeased && left >= 0 && plan.limits().fits(size)) {
         ByteString saved = new LeaseRecord(keys.get(i).lease(), before.getValue()).encode();
         transactions.add(
             List.of(

@@ -51,6 +51,12 @@ public final class Promotion {
   /** A bulk transaction without a response ends its attempt, so later attempts use none. */
   private static final int ATTEMPTS_IN_BULK = 3;
 
+  /**
+   * A shorter lease is likely to expire during an interruption, and only its records can recover
+   * it.
+   */
+  static final long LONG_TTL_SECONDS = 600;
+
   private final Set<Skip> skipped;
 
   /** Counts the attempts of each range, by its checkpoint key. */
@@ -93,6 +99,10 @@ public final class Promotion {
   Promotion(Set<Skip> skipped, long heapBytes) {
     this.skipped = Set.copyOf(skipped);
     this.heapBytes = heapBytes;
+  }
+
+  public boolean skips(Skip part) {
+    return skipped.contains(part);
   }
 
   /** Sets how long one request may be retried. */
@@ -273,7 +283,7 @@ public final class Promotion {
       keeper = keeper == null ? new LeaseKeeper(standby.config()) : keeper;
       long reserved = ofOtherRanges(leaseBytes, standby);
       if (new ExpiredKeys(etcd, owner, standby, plan)
-          .recover(keeper, plan.spareBytes(reserved), progress)) {
+          .recover(keeper, plan.spareBytes(reserved), progress, out)) {
 
         plan = plan(etcd, standby, each -> false);
         check(standby, plan);
@@ -306,7 +316,7 @@ public final class Promotion {
       if (plan.keysLeftWithoutLease() == 0
           && Iterables.size(plan.leases().all()) > RECORDS_PER_DELETION) {
         verification.releaseRecords();
-        deleteMostRecords(owner, standby, plan.leases());
+        deleteMostRecords(owner, standby, plan);
       }
       // A compaction discards the history from which expired keys are recovered, so it comes last.
       keeper.refresh(etcd);
@@ -314,14 +324,21 @@ public final class Promotion {
     }
   }
 
-  /** Leaves only as many lease records as {@link #cleanup} can delete at once. */
-  private void deleteMostRecords(Ownership owner, Standby standby, RecordedLeases leases)
+  /**
+   * Leaves only as many lease records as {@link #cleanup} can delete at once, and those of short
+   * leases.
+   */
+  private void deleteMostRecords(Ownership owner, Standby standby, PromotionPlan plan)
       throws InterruptedException {
     List<ByteString> names = new ArrayList<>();
-    leases.all().forEach(key -> names.add(key.key()));
+    plan.leases().all().forEach(key -> names.add(key.key()));
     names.sort(KeyInterval.ORDER);
     LeaseKeys layout = standby.leaseKeys();
     for (int end = RECORDS_PER_DELETION; end < names.size(); end += RECORDS_PER_DELETION) {
+      if (names.subList(end - RECORDS_PER_DELETION, end).stream()
+          .anyMatch(name -> plan.index().recordedTtl(plan.index().get(name)) < LONG_TTL_SECONDS)) {
+        continue;
+      }
       KeyInterval records =
           new KeyInterval(
               layout.record(names.get(end - RECORDS_PER_DELETION)), layout.record(names.get(end)));

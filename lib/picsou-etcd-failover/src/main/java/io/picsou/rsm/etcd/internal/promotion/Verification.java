@@ -179,9 +179,14 @@ final class Verification {
   private String readAndCompare() throws InterruptedException {
     if (manifest.isAttached()) {
       failOn(comparePlainKeys());
-      return "Verified %s without a lease. An earlier attempt has finished the %s."
+      return "Verified %s without a lease. An earlier attempt has finished the %s.%s"
           .formatted(
-              count(manifest.plainKeys(), "key"), count(manifest.leased().keys(), "leased key"));
+              count(manifest.plainKeys(), "key"),
+              count(manifest.leased().keys(), "leased key"),
+              manifest.isOlderThan(Promotion.LONG_TTL_SECONDS)
+                      || !plan.index().in(LeasedKey.State.MISSING).isEmpty()
+                  ? " Some of those may have expired since."
+                  : "");
     }
     LeasedKeys found = new LeasedKeys();
     new LeaseReader(etcd, standby, plan.limits()).readAll(found::add, progress);

@@ -11,6 +11,7 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Status;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.scan.ProgressListener;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -238,6 +239,19 @@ class ComparisonsIT {
         };
     try (LiveComparison live = new LiveComparison(site(a), site(b), restoreAtTheEnd)) {
       assertThat(live.prepare()).isFalse();
+    }
+  }
+
+  @Test
+  void oldKeysThatAreWrittenAgainNeedNoComparison() throws InterruptedException {
+    Site standby = site(b);
+    try (ChangeFeed feed = ChangeFeed.open(standby, suffix -> true, atB.revision())) {
+      atB.txn(
+          List.of(
+              Requests.rewrite(EtcdClient.bytes("in/large1")),
+              Requests.put(standby.rewriteKey(), EtcdClient.bytes("v1"))));
+      assertThat(feed.take(atB.put("in/large2", "new")))
+          .containsOnlyKeys(List.of(EtcdClient.bytes("large2")));
     }
   }
 }

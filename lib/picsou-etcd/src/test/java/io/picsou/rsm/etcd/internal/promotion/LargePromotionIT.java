@@ -2,6 +2,7 @@ package io.picsou.rsm.etcd.internal.promotion;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Maps;
 import io.picsou.rsm.RsmException;
@@ -12,6 +13,7 @@ import io.picsou.rsm.etcd.internal.client.MemberMetrics;
 import io.picsou.rsm.etcd.internal.scan.ProgressListener;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,7 @@ import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
@@ -315,5 +318,26 @@ class LargePromotionIT {
       }
       changedKey = key;
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void manyKeysWithShortLeasesAreRecoveredAfterALateInterruption() throws InterruptedException {
+    BumpedRange range = range("a/");
+    int keys = Promotion.RECORDS_PER_DELETION + 50;
+    range.addLeased(0, keys, 1);
+    client.put(range.standby().leaseKeys().table(2).toStringUtf8(), "v1 1:10,2:10,3:10");
+    range.fence();
+    Consumer<String> interrupt =
+        line -> {
+          if (line.contains("was not compacted")) {
+            throw new CancellationException();
+          }
+        };
+    assertThatThrownBy(() -> Pair.prepareClients(range.standby(), interrupt, Skip.COMPACTION))
+        .isInstanceOf(CancellationException.class);
+    await().atMost(Duration.ofMinutes(1)).until(() -> client.count("a/") == 0);
+    Pair.prepareClients(range.standby(), output::add);
+    range.assertRestored(keys);
   }
 }
