@@ -115,7 +115,7 @@ class CreationOrderTest {
         keys.add(key(i % (count / 4) + "/" + i, i + 1, random.nextInt(8) == 0 ? 1 : i + 1));
       }
       for (int attempt = 1; attempt < 4; attempt++) {
-        promote(keys, attempt * 1_000, random.nextInt(2 * count), random);
+        promote(keys, attempt * 1_000L, random.nextInt(2 * count), random);
         keys.replaceAll(
             key ->
                 key.state() == LeasedKey.State.ATTACHED && random.nextInt(5) == 0

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
+import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
@@ -45,7 +46,7 @@ class RewriteRecordTest {
           new RewriteRecord(
               KeyIntervals.ALL.digest(),
               random.nextLong(1L << 50),
-              RewriteRecord.State.values()[random.nextInt(4)],
+              List.of(RewriteRecord.State.values()).get(random.nextInt(4)),
               random.nextInt(1 << 30),
               i,
               i / 2,
