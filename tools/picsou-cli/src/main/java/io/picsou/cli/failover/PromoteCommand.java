@@ -5,6 +5,7 @@ import io.picsou.cli.process.Terminal;
 import io.picsou.pair.internal.progress.ProgressOutput;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.failover.Liveness;
@@ -164,8 +165,8 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
   }
 
   /**
-   * Waits for a standby that runs, but has no leader yet or has stalled. A wrong address fails
-   * sooner.
+   * Waits for a standby that runs, but has no leader yet or has stalled. A wrong address or
+   * certificate fails sooner.
    */
   private void awaitStandby(KvClient etcd, MirrorEnd end) throws InterruptedException {
     long start = System.nanoTime();
@@ -178,6 +179,7 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
           return; // A refusal is a response too, and the next request reports it.
         }
         if (System.nanoTime() - start >= timeout().toNanos()
+            || !EtcdErrors.isDelay(e)
             || !Liveness.acceptsConnections(end.addresses())) {
           throw e;
         }

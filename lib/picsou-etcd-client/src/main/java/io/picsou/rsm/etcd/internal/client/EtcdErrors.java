@@ -141,6 +141,17 @@ public final class EtcdErrors {
     return contains(status, SERVER);
   }
 
+  /**
+   * Returns whether a retriable failure comes from a slow cluster, rather than from a connection
+   * that fails.
+   */
+  public static boolean isDelay(RsmException failure) {
+    Status status = Status.fromThrowable(failure);
+    return failure.getCause() == null
+        || status.getCode() == Status.Code.DEADLINE_EXCEEDED
+        || isFromEtcd(status);
+  }
+
   /** Returns whether a login failed because the cluster has authentication disabled. */
   static boolean authenticationIsOff(Status status) {
     return contains(status, "authentication is not enabled");
