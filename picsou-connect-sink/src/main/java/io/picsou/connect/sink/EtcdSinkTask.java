@@ -131,7 +131,7 @@ public final class EtcdSinkTask extends ApplierSinkTask {
 
   @Override
   boolean hasCompleteCopy() throws InterruptedException {
-    return !target.isIncomplete();
+    return target.applied() > 0 && !target.isIncomplete();
   }
 
   @Override

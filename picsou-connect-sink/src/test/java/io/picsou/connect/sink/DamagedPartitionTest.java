@@ -443,6 +443,15 @@ class DamagedPartitionTest {
   }
 
   @Test
+  void aLateBatchDoesNotHideTheEndOfASnapshot() {
+    Replica replica = beginPacedSnapshot(false);
+    replica.write(175, 180);
+    replica.write(171, 174);
+    replica.write(181, 200);
+    workUntil(200);
+  }
+
+  @Test
   void aRetentionShorterThanASnapshotCostsOnlyOneOfThem() {
     Replica replica = beginPacedSnapshot(false);
     replica.worker.topic.headMap(replica.worker.topic.lastKey()).clear();

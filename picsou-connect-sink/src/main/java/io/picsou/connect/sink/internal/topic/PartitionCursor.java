@@ -1,5 +1,8 @@
 package io.picsou.connect.sink.internal.topic;
 
+import com.google.common.collect.Range;
+import com.google.common.collect.RangeSet;
+import com.google.common.collect.TreeRangeSet;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.etcd.internal.records.DrainReport;
 import java.util.List;
@@ -53,15 +56,26 @@ public final class PartitionCursor {
   private static final class Snapshot {
     final long offset;
 
-    /** The first entry after its start that was not seen in order. */
-    long next;
+    final long start;
+
+    /** The entries that were read. Batches can be out of order. */
+    final RangeSet<Long> seen = TreeRangeSet.create();
+
+    /** The first entry that shows that the snapshot no longer pauses. */
+    long proof = NONE;
 
     /** Whether a destination could finish it without waiting for a paced source. */
     boolean isReady;
 
     Snapshot(long start, long offset) {
-      this.next = start;
+      this.start = start;
       this.offset = offset;
+    }
+
+    void add(Frame entries, boolean isProof) {
+      seen.add(Range.closedOpen(entries.first(), entries.last() + 1));
+      proof = isProof ? Math.min(proof, entries.first()) : proof;
+      isReady = seen.encloses(Range.closed(start, proof));
     }
   }
 
@@ -226,10 +240,8 @@ public final class PartitionCursor {
       }
     }
     Map.Entry<Long, Snapshot> latest = search.snapshots.floorEntry(entries.first());
-    if (latest != null && entries.first() <= latest.getValue().next) {
-      Snapshot snapshot = latest.getValue();
-      snapshot.next = Math.max(snapshot.next, entries.last() + 1);
-      snapshot.isReady = snapshot.isReady || showsReady.test(entries);
+    if (latest != null && !latest.getValue().isReady) {
+      latest.getValue().add(entries, showsReady.test(entries));
     }
   }
 

@@ -12,6 +12,7 @@ import io.picsou.rsm.etcd.internal.history.OwnRevisions;
 import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
+import io.picsou.rsm.etcd.internal.records.GapRecord;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -165,6 +166,25 @@ final class CatchUp {
     }
   }
 
+  /**
+   * A switch repairs no link, so a complete copy that waits for a paced snapshot needs one at full
+   * speed.
+   */
+  private void crossGap() throws InterruptedException {
+    if (hasGap() && new LogSource(source.etcd(), target.sinkKeys()).hurrySnapshot()) {
+      operator.say(
+          "%s lacks entries, so it gets a snapshot at full speed.".formatted(target.name()));
+      Timer waited = new Timer();
+      while (hasGap() && !waited.exceeds(timeout) && replication.checkRunning()) {
+        Thread.sleep(POLL_MILLIS);
+      }
+    }
+  }
+
+  private boolean hasGap() throws InterruptedException {
+    return !target.isMirror() && new GapRecord(target.etcd(), target.sinkKeys()).isCurrent();
+  }
+
   /** Counting is work for etcd, so it may take only a small share of the time. */
   private Optional<CopyProgress> readProgress() throws InterruptedException {
     long start = System.nanoTime();
@@ -177,6 +197,7 @@ final class CatchUp {
 
   /** Waits for as long as a snapshot advances, because the last writes would queue up after it. */
   private void awaitSnapshot() throws InterruptedException {
+    crossGap();
     hurrySnapshot();
     CopyReport copy = new CopyReport();
     Timer progress = new Timer();
@@ -271,6 +292,7 @@ final class CatchUp {
           progress.reset();
         } else if (report.exceeds(REPORT_INTERVAL)) {
           report.reset();
+          crossGap();
           failIfCorrupt(verifier.verify(now.sourceRevision()));
           operator.say(
               "  %s still differs in %s".formatted(target.name(), examples(now.differences())));

@@ -74,15 +74,19 @@ public record LogSource(EtcdCaller etcd, SinkKeys keys) implements Replication.P
   /**
    * Replaces a paced snapshot, if there is one, with one at full speed. A user who may only read
    * leaves it alone.
+   *
+   * @return whether it has replaced one
    */
-  void hurrySnapshot() throws InterruptedException {
-    Requests.ifAllowed(
-        () -> {
-          if (SnapshotMarker.isPacing(readMarker())) {
-            requestSnapshot(/* isUrgent= */ true);
-          }
-          return null;
-        });
+  boolean hurrySnapshot() throws InterruptedException {
+    return Boolean.TRUE.equals(
+        Requests.ifAllowed(
+            () -> {
+              boolean isPacing = SnapshotMarker.isPacing(readMarker());
+              if (isPacing) {
+                requestSnapshot(/* isUrgent= */ true);
+              }
+              return isPacing;
+            }));
   }
 
   private ByteString readMarker() throws InterruptedException {

@@ -339,7 +339,10 @@ final class ModelCommand {
       boolean applied = received == null || received.content().equals(checkpoint.content());
 
       require(
-          applied || !managesConnectors || ModelPair.hasForeignWrites(target(), SCOPE),
+          applied
+              || lost.skipsDrain()
+              || !managesConnectors
+              || ModelPair.hasForeignWrites(target(), SCOPE),
           "3: received entries are dropped");
     }
     long revision = checkpoint == null ? 0 : checkpoint.revision();

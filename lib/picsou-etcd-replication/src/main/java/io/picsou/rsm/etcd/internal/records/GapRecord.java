@@ -9,7 +9,7 @@ import io.picsou.rsm.etcd.keys.KeyText;
 /**
  * Shows in a standby that its sink waits for a snapshot, because the topic lacks the next entry.
  * The stored form is {@code v1}. It counts only while it is newer than the checkpoint and the last
- * repair. It informs operators, and decides nothing.
+ * repair. It informs operators, and lets a planned switch ask for full speed.
  */
 public record GapRecord(EtcdCaller standby, SinkKeys keys) {
   /** Writes the record, unless the checkpoint has another mod revision by now. */
