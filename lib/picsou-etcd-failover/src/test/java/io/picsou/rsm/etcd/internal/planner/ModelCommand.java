@@ -211,6 +211,10 @@ final class ModelCommand {
   }
 
   private void removeConnectors() {
+    if (request.skipsDrain() && pair.secondPair) {
+      // The step observes the connectors that the plan has not, and leaves foreign ones alone.
+      return;
+    }
     require(!pair.secondPair, "the connectors of another pair are removed");
     for (int reader = 0; reader < 2; reader++) {
       Link link = pair.links[reader];
