@@ -41,6 +41,8 @@ public final class Dispatcher {
   /** Whether an acknowledgment has arrived since the last check. */
   private boolean unchecked;
 
+  private boolean paused;
+
   /**
    * @param graceNanos extra time for the other senders, if they may get the entries later than this
    *     one
@@ -84,6 +86,14 @@ public final class Dispatcher {
     }
     unchecked = true;
     tick(backlog, nowNanos);
+  }
+
+  /**
+   * Records whether this sender pauses for slow receivers. The others then pause too, each at its
+   * own position in the log, so the runs that they have not read yet are not overdue.
+   */
+  public void setPaused(boolean paused) {
+    this.paused = paused;
   }
 
   /** Returns when {@link #tick} is due. */
@@ -184,7 +194,7 @@ public final class Dispatcher {
       }
       // An active owner may be busy with older runs that it has inherited since.
       run.due = owner.active ? run.last < own && run.first <= median : run.last < own || run.due;
-      if (!run.due || !readable || !feedback.isVisible(run.first)) {
+      if (paused || !run.due || !readable || !feedback.isVisible(run.first)) {
         run.sinceNanos = nowNanos;
         continue;
       }

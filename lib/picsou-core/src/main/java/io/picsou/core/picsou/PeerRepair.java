@@ -170,14 +170,19 @@ final class PeerRepair {
     long needed = Long.MAX_VALUE;
     for (int peer = 0; peer < peers.length; peer++) {
       if (peer != self) {
-        needed = Math.min(needed, neededAfter(peers[peer].ack().durable()));
+        needed = Math.min(needed, neededAfter(peers[peer].ack()));
       }
     }
     return needed;
   }
 
-  private long neededAfter(long durable) {
-    return durable >= store.retainedAfter() ? durable : Math.max(durable, quacked);
+  private long neededAfter(Ack ack) {
+    if (ack.durable() >= store.retainedAfter()) {
+      return ack.durable();
+    }
+    long unquacked = Math.max(ack.durable(), quacked);
+    // A peer with a slow disk drops new entries while its window is full, and then fetches them.
+    return ack.held() >= store.retainedAfter() ? Math.min(ack.held(), unquacked) : unquacked;
   }
 
   /**

@@ -11,6 +11,7 @@ import io.picsou.core.multipath.Dispatcher;
 import io.picsou.core.multipath.Feedback;
 import io.picsou.core.multipath.PathScheduler;
 import io.picsou.core.multipath.SenderSetup;
+import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
@@ -216,10 +217,7 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
     this.nowNanos = nowNanos;
     boolean waitingAtGap = gaps.onOffered(run, offered()) && !resumeAfterGap(run.first());
     offerRefused =
-        waitingAtGap
-            || !log.fits(run, options.sendWindowBytes())
-            || paths.isFull()
-            || throttle.pauseEndNanos(nowNanos) != Long.MAX_VALUE;
+        waitingAtGap || !log.fits(run, options.sendWindowBytes()) || paths.isFull() || isPaused();
     if (offerRefused) {
       return false;
     }
@@ -227,6 +225,10 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
     discardQuacked();
     probes.onOffered(nowNanos, paths.timeoutNanos());
     return true;
+  }
+
+  private boolean isPaused() {
+    return throttle.pauseEndNanos(nowNanos) != Long.MAX_VALUE;
   }
 
   /**
@@ -311,6 +313,7 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
       recordEvidence(peer, Evidence.Rule.ACK_BEYOND_SENT, message.ack().highest());
     }
     feedback.onActiveSenders(receiver, message.activeSenders());
+    dispatcher.setPaused(isPaused());
     dispatcher.onAck(receiver, offerRefused, nowNanos);
     catchUps.onAck(receiver, nowNanos);
     int senders = link.sending().size();
@@ -352,10 +355,12 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
   private void discardQuacked() {
     long neededAfter = Long.MAX_VALUE;
     for (ReceiverProgress receiver : receivers) {
-      long durable = receiver.ack().durable();
+      Ack ack = receiver.ack();
+      // A receiver with a slow disk may hold far more entries than it has made durable.
+      long position = log.needsHistory(ack.durable()) ? ack.held() : ack.durable();
       // Nothing is retained for a receiver that is served from history anyway.
-      if (!log.needsHistory(durable)) {
-        neededAfter = Math.min(neededAfter, durable);
+      if (!log.needsHistory(position)) {
+        neededAfter = Math.min(neededAfter, position);
       }
     }
     log.release(quacked(), neededAfter, run -> {});
@@ -397,6 +402,7 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
   public void tick(long nowNanos) {
     this.nowNanos = nowNanos;
     vouching.tick(nowNanos);
+    dispatcher.setPaused(isPaused());
     dispatcher.tick(offerRefused, nowNanos);
     catchUps.tick(nowNanos);
     if (probes.isDue(nowNanos)) {

@@ -116,7 +116,7 @@ public final class QuackTracker {
     return quackStake;
   }
 
-  private long acknowledged(int receiver) {
+  long acknowledged(int receiver) {
     Ack ack = receivers[receiver].ack();
     return fromMemory ? ack.held() : ack.durable();
   }

@@ -46,13 +46,21 @@ public final class SlowReceiverThrottle {
   public void onAck(int id, long nowNanos) {
     SentLog log = quacks.log;
     ReceiverProgress receiver = quacks.receivers[id];
-    long held = receiver.ack().held();
-    long bytes = log.needsHistory(held) ? 0 : log.bytesBefore(held + 1);
+    long bytes = bytesUpTo(receiver.ack().held());
     long quackedBytes = log.bytesBefore(quacks.quacked() + 1);
     long inFlightBytes = log.bytesBefore(log.offered() + 1) - quackedBytes;
-    receiver.lags = quackedBytes - bytes > limitBytes(inFlightBytes);
+    // Entries that wait for a slow disk fill the receive window, which then drops all that are in
+    // flight.
+    long unwrittenBytes = quackedBytes - bytesUpTo(quacks.acknowledged(id));
+    receiver.lags =
+        quackedBytes - bytes > limitBytes(inFlightBytes)
+            || unwrittenBytes > retentionBytes / MAX_LAG_DIVISOR;
     receiver.lag.observe(receiver.lags, bytes - receiver.heldBytes, nowNanos);
     receiver.heldBytes = bytes;
+  }
+
+  private long bytesUpTo(long sequence) {
+    return quacks.log.needsHistory(sequence) ? 0 : quacks.log.bytesBefore(sequence + 1);
   }
 
   /**

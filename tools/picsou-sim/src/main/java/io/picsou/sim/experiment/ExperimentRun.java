@@ -117,6 +117,11 @@ public final class ExperimentRun {
     events.at(fromNanos, () -> receivers.get(receiver).stall(untilNanos));
   }
 
+  /** Stalls only the disk of a receiver. */
+  void stallDisk(int receiver, long fromNanos, long untilNanos) {
+    events.at(fromNanos, () -> receivers.get(receiver).stallDisk(untilNanos));
+  }
+
   /**
    * Runs the warm-up and the measurement.
    *
