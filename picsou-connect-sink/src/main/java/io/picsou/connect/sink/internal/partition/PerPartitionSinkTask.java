@@ -122,7 +122,8 @@ public abstract class PerPartitionSinkTask extends SinkTask {
     }
     Map<TopicPartition, List<SinkRecord>> batches = new HashMap<>();
     for (SinkRecord record : buffer.followedBy(records)) {
-      if (alreadyPut.contains(record)) {
+      // The first identity hash of an object is expensive.
+      if (!alreadyPut.isEmpty() && alreadyPut.contains(record)) {
         continue;
       }
       batches.computeIfAbsent(PollBuffer.origin(record), each -> new ArrayList<>()).add(record);

@@ -50,8 +50,8 @@ public final class RecordEncoder {
   /** Each replica's copy of the log is one partition, so its records keep their order. */
   private final int partition;
 
-  private final Map<String, String> rsmHeaders;
-  private final String linkHeader;
+  /** The headers that all records share. Each header is immutable. */
+  private final ConnectHeaders commonHeaders = new ConnectHeaders();
 
   private final OffsetLink offsetLink;
   private final Map<String, String> sourcePartition;
@@ -62,9 +62,13 @@ public final class RecordEncoder {
   public RecordEncoder(AbstractConfig config, String rsm, int replica, int maxPackedBytes) {
     this.topic = config.getString(RecordSettings.TOPIC);
     this.partition = replica;
-    this.rsmHeaders = EntryHeaders.rsm(rsm);
+
     this.offsetLink = OffsetLink.of(config);
-    this.linkHeader = RecordSettings.linkHeader(config.getString(RecordSettings.LINK_ID));
+    EntryHeaders.rsm(rsm).forEach(commonHeaders::addString);
+    String link = RecordSettings.linkHeader(config.getString(RecordSettings.LINK_ID));
+    if (link != null) {
+      commonHeaders.addString(RecordSettings.LINK_HEADER, link);
+    }
     this.sourcePartition = OffsetFormat.partition(rsm, replica);
     this.packedBytes = config.getBoolean(RecordSettings.PACKED) ? maxPackedBytes : NOT_PACKED;
   }
@@ -131,10 +135,7 @@ public final class RecordEncoder {
   private ConnectHeaders headers(String name, long sequence) {
     ConnectHeaders headers = new ConnectHeaders();
     headers.addString(name, Long.toString(sequence));
-    rsmHeaders.forEach(headers::addString);
-    if (linkHeader != null) {
-      headers.addString(RecordSettings.LINK_HEADER, linkHeader);
-    }
+    commonHeaders.forEach(headers::add);
     return headers;
   }
 
