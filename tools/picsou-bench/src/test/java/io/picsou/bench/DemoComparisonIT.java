@@ -1,6 +1,7 @@
 package io.picsou.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -40,6 +41,18 @@ class DemoComparisonIT {
     assertThat(comparison.get("systems"))
         .extracting(system -> system.get("name").asText())
         .containsExactlyElementsOf(Contenders.names());
+    assertThat(comparison.get("systems"))
+        .extracting(
+            system -> system.get("name").asText(),
+            system -> Math.round(system.at("/summary/wire/copies").asDouble()),
+            system -> system.at("/rounds/0/senderLoss").asText())
+        .containsExactlyInAnyOrder(
+            tuple("PICSOU", 1L, "CONTINUES"),
+            tuple("OST", 1L, "LOSES_ENTRIES"),
+            tuple("ATA", 16L, "CONTINUES"),
+            tuple("LL", 1L, "STALLS"),
+            tuple("OTU", 2L, "CONTINUES"),
+            tuple("KAFKA", 1L, "STALLS"));
     for (JsonNode system : comparison.get("systems")) {
       String name = system.get("name").asText();
       assertThat(system.at("/summary/entriesPerSecond/min").asDouble()).as(name).isPositive();

@@ -15,18 +15,10 @@ import org.junit.jupiter.api.Test;
 /** The formatting of the demo's comparison. No process is started. */
 class DemoComparisonTest {
   @Test
-  void briefTableHasRatiosAndCopies() {
-    String text = brief(result(List.of()));
-    assertThat(text).contains("4+4 replicas, 1,000 B", "measured for 2 s", "bench compare");
-    assertThat(text).containsPattern("(?m)^PICSOU +12,000 +12,000 +12,000 +2.5 +- +1.001$");
-    assertThat(text).contains("OK: ");
-  }
-
-  @Test
-  void allSystemsWriteWithFsyncAndTheTextSaysSo() {
+  void theTableHasTheCopiesAndTheEffectOfAStoppedSender() {
     assertThat(brief(result(List.of())))
-        .contains("log files with fsync", "acks=all", "--acks durable")
-        .doesNotContain("memory");
+        .contains("100 entries of 10,000 B per second from 4 senders", "with fsync", "OK: ")
+        .containsPattern("(?m)^PICSOU +all replicas share the work +1.0 +0.25 +continues$");
   }
 
   @Test
@@ -42,7 +34,7 @@ class DemoComparisonTest {
   }
 
   private static CompareResult result(List<String> problems) {
-    RoundResult.Wire wire = new RoundResult.Wire(1000, 3000, 1, 1.001, 0, 0);
+    RoundResult.Wire wire = new RoundResult.Wire(1000, 3000, 1, 1.001, 0, 0, 0.252, null);
     RoundResult round =
         new RoundResult(
             1,
@@ -60,6 +52,7 @@ class DemoComparisonTest {
             null,
             Map.of(),
             null,
+            RoundResult.SenderLoss.CONTINUES,
             new RoundResult.Verdict(100, 0, problems));
     Summary summary =
         new Summary(

@@ -122,7 +122,7 @@ final class DemoCommand implements Callable<Integer> {
       names = "--compare",
       description =
           "Afterwards, compare Picsou with the baseline strategies and plain Kafka. This"
-              + " takes one or two more minutes.")
+              + " takes about three more minutes.")
   private boolean compare;
 
   @Option(names = "--json", description = "Print the report as JSON.")

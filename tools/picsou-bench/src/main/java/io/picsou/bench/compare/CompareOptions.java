@@ -171,9 +171,9 @@ public record CompareOptions(
       this(nicMbit, pairMbit, 0, rttMillis, TcpConditions.DEFAULT);
     }
 
-    /** Returns true if the bandwidth between the regions has its own limit, or packets are lost. */
+    /** Returns true if any bandwidth is limited, or packets are lost. */
     boolean limitsLinks() {
-      return pairMbit > 0 || lineMbit > 0 || tcp.lossPercent() > 0;
+      return nicMbit > 0 || pairMbit > 0 || lineMbit > 0 || tcp.lossPercent() > 0;
     }
 
     /** Returns true if any limit is set. */

@@ -41,51 +41,6 @@ public final class CompareText {
     verdict(result, out);
   }
 
-  /** Prints only the throughput and the verdict of the demo's comparison. */
-  public static void printBrief(CompareResult result, PrintWriter out) {
-    out.println(summary(result));
-    out.println();
-    Table.print(brief(result), 1, out);
-    out.println();
-    verdict(result, out);
-  }
-
-  /** Returns a paragraph on the method and the limits of the demo's comparison. */
-  public static String summary(CompareResult result) {
-    CompareOptions options = result.parameters();
-    return text(
-        "Head to head, a first look: %d+%d replicas, %,d B. %s Each system"
-            + " is measured for %.0f s after a short warm-up, so none reaches its full speed."
-            + " KAFKA's %d brokers need minutes to warm up, so the ratios to it are far too high."
-            + " `picsou bench compare --acks durable --bytes %d` gives each system more time.",
-        options.clusters().senders(),
-        options.clusters().receivers(),
-        options.workload().bytes(),
-        acknowledgments(options),
-        options.timing().seconds(),
-        LocalBrokers.COUNT,
-        options.workload().bytes());
-  }
-
-  /** Returns the rows of the brief table, starting with its header. */
-  public static List<List<String>> brief(CompareResult result) {
-    List<List<String>> rows = new ArrayList<>();
-    rows.add(List.of("system", "entries/s", "min", "max", "x ATA", "x KAFKA", "copies"));
-    for (SystemResult system : result.systems()) {
-      Summary summary = system.summary();
-      rows.add(
-          List.of(
-              system.name(),
-              number(summary.entriesPerSecond().median()),
-              number(summary.entriesPerSecond().min()),
-              number(summary.entriesPerSecond().max()),
-              orNone(summary.toAta()),
-              orNone(summary.toKafka()),
-              text("%.3f", summary.wire().copies())));
-    }
-    return rows;
-  }
-
   private static void header(CompareResult result, PrintWriter out) {
     CompareOptions options = result.parameters();
     ClusterOptions clusters = options.clusters();
@@ -225,6 +180,7 @@ public final class CompareText {
         List.of(
             "per entry",
             "copies",
+            "busiest sender",
             "cross B",
             "local B",
             "acks B",
@@ -239,6 +195,7 @@ public final class CompareText {
           List.of(
               system.name(),
               text("%.3f", wire.copies()),
+              orNone(wire.busiestSender()),
               number(wire.crossBytes()),
               number(wire.localBytes()),
               number(wire.ackBytes()),
@@ -280,7 +237,8 @@ public final class CompareText {
     return rows;
   }
 
-  private static void verdict(CompareResult result, PrintWriter out) {
+  /** Prints whether each system has kept its guarantee. */
+  public static void verdict(CompareResult result, PrintWriter out) {
     for (SystemResult system : result.systems()) {
       long lost = system.rounds().stream().mapToLong(round -> round.verdict().lost()).sum();
       if (lost > 0) {

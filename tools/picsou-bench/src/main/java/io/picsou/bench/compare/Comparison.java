@@ -45,6 +45,7 @@ public final class Comparison {
   private final Watch watch;
   private final Map<Contender, List<RoundResult>> results = new LinkedHashMap<>();
   private boolean measuresCeiling = true;
+  private boolean stopsSender;
   private int trials;
 
   /**
@@ -67,6 +68,15 @@ public final class Comparison {
   /** Sets whether each round also measures one raw gRPC stream, which is the default. */
   public Comparison withCeiling(boolean measured) {
     measuresCeiling = measured;
+    return this;
+  }
+
+  /**
+   * Stops a sender after each measurement. This needs one link, and a generated log with a fixed
+   * load.
+   */
+  public Comparison withSenderLoss() {
+    stopsSender = true;
     return this;
   }
 
@@ -145,7 +155,7 @@ public final class Comparison {
               deployment.servers(),
               sites.network(),
               time -> watch.running(system.name(), before.plus(time)));
-      return trial.run(round);
+      return trial.run(round, stopsSender);
     } finally {
       TemporaryFiles.delete(files);
     }

@@ -111,6 +111,11 @@ final class Fleet implements AutoCloseable {
     awaitDone();
   }
 
+  void stopFirstSender() throws IOException, InterruptedException {
+    send("stop A0");
+    awaitDone();
+  }
+
   /** Lets the paused senders continue up to the given sequence of each link. */
   void finish(long[] last) throws IOException, InterruptedException {
     StringBuilder command = new StringBuilder("finish");

@@ -3,6 +3,7 @@ package io.picsou.bench.compare;
 import io.picsou.bench.net.WireBytes;
 import io.picsou.bench.replica.Traffic;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -150,22 +151,32 @@ final class Measurement {
     return rates;
   }
 
-  RoundResult.Wire wire() {
+  /**
+   * Returns the traffic of the whole run. Within the measurement, the entries that cross differ
+   * from those that are delivered by up to a window.
+   *
+   * @param drained a sample from after the last entry has arrived
+   */
+  RoundResult.Wire wire(FleetSample drained) {
     Traffic moved = Traffic.NONE;
     long entries = 0;
+    long measuredEntries = 0;
     for (int link = 0; link < links; link++) {
-      moved = moved.plus(last().traffic(link).minus(first().traffic(link)));
-      entries += last().progress(link, guarantee) - first().progress(link, guarantee);
+      moved = moved.plus(drained.traffic(link));
+      entries += drained.progress(link, guarantee);
+      measuredEntries += last().progress(link, guarantee) - first().progress(link, guarantee);
     }
     double each = Math.max(1, entries);
+    Collection<Long> copies = moved.copies().values();
     return new RoundResult.Wire(
         moved.cross() / each,
         moved.local() / each,
         moved.acks() / each,
-        moved.copies() / each,
+        copies.stream().reduce(0L, Long::sum) / each,
         moved.resent(),
         moved.dropped(),
-        wireAtEnd == null ? null : wireAtEnd.perEntrySince(wireAtBegin, entries));
+        copies.stream().reduce(0L, Long::max) / each,
+        wireAtEnd == null ? null : wireAtEnd.perEntrySince(wireAtBegin, measuredEntries));
   }
 
   Map<String, Double> cpuSeconds() {

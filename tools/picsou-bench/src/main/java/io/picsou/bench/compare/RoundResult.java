@@ -26,6 +26,7 @@ import java.util.Map;
  *     cpuSeconds}
  * @param latency null unless the log grew at a fixed rate, and also if the system fell so far
  *     behind that the links' limits were lifted
+ * @param senderLoss null unless a sender was stopped after the measurement
  */
 public record RoundResult(
     int round,
@@ -43,19 +44,23 @@ public record RoundResult(
     Double cpuUtilization,
     Map<String, Double> peakMegabytes,
     Latency latency,
+    SenderLoss senderLoss,
     Verdict verdict) {
 
   /**
-   * The traffic of all replicas during the measurement. Bytes and copies are per delivered entry.
+   * The traffic of all replicas during the whole run, including the warm-up. Bytes and copies are
+   * per delivered entry.
    *
    * @param crossBytes from one cluster to the other
    * @param localBytes between receivers
    * @param ackBytes from receivers to senders
-   * @param copies how often an entry was sent to the other cluster
+   * @param copies how often an entry arrived from the other cluster
    * @param resent the total number of resent entries
    * @param dropped the total number of messages with entries that a full send queue dropped
-   * @param betweenSites the bytes that the network counted, or null on the loopback interface. The
-   *     other components are counted by the replicas
+   * @param busiestSender the part of {@code copies} that came from the busiest sender, or null if
+   *     it is unknown
+   * @param betweenSites the bytes that the network counted during the measurement, or null on the
+   *     loopback interface. The other components are counted by the replicas
    */
   public record Wire(
       double crossBytes,
@@ -64,8 +69,9 @@ public record RoundResult(
       double copies,
       long resent,
       long dropped,
+      Double busiestSender,
       WireBytes betweenSites) {
-    /** Creates the traffic of a network that does not count bytes. */
+    /** Creates the traffic of a simulation. */
     public Wire(
         double crossBytes,
         double localBytes,
@@ -73,7 +79,7 @@ public record RoundResult(
         double copies,
         long resent,
         long dropped) {
-      this(crossBytes, localBytes, ackBytes, copies, resent, dropped, null);
+      this(crossBytes, localBytes, ackBytes, copies, resent, dropped, null, null);
     }
   }
 
@@ -83,6 +89,16 @@ public record RoundResult(
    * @param count the number of entries that were measured
    */
   public record Latency(double p50, double p99, double p999, double max, long count) {}
+
+  /** What happens to later entries when the first sender has stopped. */
+  public enum SenderLoss {
+    /** All of them arrive. */
+    CONTINUES,
+    /** Receivers deliver the log with gaps. */
+    LOSES_ENTRIES,
+    /** Receivers wait for the entries of that sender. */
+    STALLS
+  }
 
   /**
    * The outcome of the verification.

@@ -100,6 +100,7 @@ final class Summaries {
         median(measured, round -> round.wire().copies()),
         (long) median(measured, round -> round.wire().resent()),
         (long) median(measured, round -> round.wire().dropped()),
+        medianOrNull(measured, round -> round.wire().busiestSender()),
         measured.get(0).wire().betweenSites() == null
             ? null
             : new WireBytes(

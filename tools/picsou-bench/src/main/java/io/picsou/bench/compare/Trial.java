@@ -2,7 +2,9 @@ package io.picsou.bench.compare;
 
 import io.picsou.bench.compare.CompareOptions.Timing;
 import io.picsou.bench.compare.RoundResult.Latency;
+import io.picsou.bench.compare.RoundResult.SenderLoss;
 import io.picsou.bench.compare.RoundResult.Verdict;
+import io.picsou.bench.compare.RoundResult.Wire;
 import io.picsou.bench.net.Network;
 import io.picsou.bench.net.WireBytes;
 import io.picsou.bench.replica.FaultMode;
@@ -36,6 +38,9 @@ final class Trial {
   /** The same timeout for a system that is allowed to lose entries. */
   private static final long LOSS_TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
+  /** How long the other senders get to take over from one that has stopped. */
+  private static final long TAKEOVER_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
+
   /**
    * A system that lags by more than this cannot keep up with its source. It would take many times
    * as long as the measurement to deliver its backlog, so the links' limits are lifted for that.
@@ -67,7 +72,11 @@ final class Trial {
     this.watch = watch;
   }
 
-  RoundResult run(int round) throws IOException, InterruptedException {
+  /**
+   * @param stopsSender whether to stop a sender at the end, which needs one link and a generated
+   *     log with a fixed load
+   */
+  RoundResult run(int round, boolean stopsSender) throws IOException, InterruptedException {
     long origin = System.nanoTime();
     fleet.start(origin);
     rsms.start(origin);
@@ -88,7 +97,26 @@ final class Trial {
     if (Measurement.mean(measured.perLink()) <= 0) {
       verdict.problems().add("nothing arrived everywhere while it was measured");
     }
-    return result(round, measured, latency, verdict);
+    Wire wire = measured.wire(fleet.sample());
+    SenderLoss loss = stopsSender ? stopSender(last[0], verdict) : null;
+    return result(round, measured, wire, latency, loss, verdict);
+  }
+
+  /**
+   * Stops the first sender, which is the leader in LL and OTU, and commits another second of the
+   * load.
+   */
+  private SenderLoss stopSender(long delivered, Verdict verdict)
+      throws IOException, InterruptedException {
+    long[] last = {delivered + (long) options.workload().entriesPerSecond()};
+    fleet.stopFirstSender();
+    fleet.finish(last);
+    if (!awaitArrival(
+        last, guarantee == Guarantee.SHARE ? LOSS_TIMEOUT_NANOS : TAKEOVER_TIMEOUT_NANOS)) {
+      return guarantee == Guarantee.SHARE ? SenderLoss.LOSES_ENTRIES : SenderLoss.STALLS;
+    }
+    verdict.problems().addAll(verify(fleet.report(), last).problems());
+    return SenderLoss.CONTINUES;
   }
 
   /** Without etcd or a fixed load, the log grows as fast as it is read, and fills all buffers. */
@@ -99,7 +127,13 @@ final class Trial {
             && lag > OVERLOAD_LAG_SECONDS);
   }
 
-  private RoundResult result(int round, Measurement measured, Latency latency, Verdict verdict) {
+  private RoundResult result(
+      int round,
+      Measurement measured,
+      Wire wire,
+      Latency latency,
+      SenderLoss loss,
+      Verdict verdict) {
     double rate = Measurement.mean(measured.perLink());
     return new RoundResult(
         round,
@@ -112,11 +146,12 @@ final class Trial {
         measured.curve(),
         measured.committed(),
         measured.lagSeconds(),
-        measured.wire(),
+        wire,
         measured.cpuSeconds(),
         measured.cpuUtilization(),
         measured.peakMegabytes(),
         latency,
+        loss,
         verdict);
   }
 
@@ -202,22 +237,22 @@ final class Trial {
     }
     if (guarantee != Guarantee.NOTHING) {
       fleet.finish(last);
-      awaitArrival(last);
+      awaitArrival(
+          last, guarantee == Guarantee.EVERYTHING ? STALL_TIMEOUT_NANOS : LOSS_TIMEOUT_NANOS);
     }
     return last;
   }
 
-  /** Waits until the receivers have all entries, or until progress stalls. */
-  private void awaitArrival(long[] last) throws IOException, InterruptedException {
-    long timeoutNanos =
-        guarantee == Guarantee.EVERYTHING ? STALL_TIMEOUT_NANOS : LOSS_TIMEOUT_NANOS;
+  /** Waits until the receivers have all entries. Returns false if none arrives for the timeout. */
+  private boolean awaitArrival(long[] last, long timeoutNanos)
+      throws IOException, InterruptedException {
     long sent = LongStream.of(last).sum();
     long before = -1;
     long since = System.nanoTime();
     while (System.nanoTime() - since < timeoutNanos) {
       long progress = arrived(fleet.sample());
       if (progress >= sent) {
-        return;
+        return true;
       }
       if (progress > before) {
         before = progress;
@@ -226,6 +261,7 @@ final class Trial {
       watch.running(options.timing().trial());
       Thread.sleep(SAMPLE_INTERVAL_MILLIS / 4);
     }
+    return false;
   }
 
   private long arrived(FleetSample sample) {

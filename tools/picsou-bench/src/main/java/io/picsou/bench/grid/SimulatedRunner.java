@@ -159,6 +159,7 @@ public record SimulatedRunner(String version) implements PointRunner {
         null,
         Map.of(),
         null,
+        null,
         new RoundResult.Verdict(0, 0, List.of()));
   }
 

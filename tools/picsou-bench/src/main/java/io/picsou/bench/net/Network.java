@@ -34,9 +34,8 @@ public interface Network {
   Host host(String name);
 
   /**
-   * Switches the bandwidth limits and the packet loss between the regions off, or on again. A
-   * benchmark switches them off after its measurement, so that a slow system delivers its backlog
-   * in reasonable time.
+   * Switches the bandwidth limits and the packet loss off, or on again. A benchmark switches them
+   * off after its measurement, so that a slow system delivers its backlog in reasonable time.
    */
   void limitLinks(boolean limited) throws IOException;
 

@@ -29,7 +29,7 @@ public final class ShapedNetwork implements Network, AutoCloseable {
    */
   private static final String ADDRESS_FORMAT = "10.77.%d.%d";
 
-  private record Node(Host host, int region, Namespace namespace) {}
+  private record Node(Host host, int region, Namespace namespace, String port) {}
 
   private final NetworkShape shape;
   private final NetworkTools tools;
@@ -120,7 +120,7 @@ public final class ShapedNetwork implements Network, AutoCloseable {
     TrafficLimits limits = new TrafficLimits(shape);
     host.tc(limits.sender("eth0", addressesOutside(region)));
     bridges.tc(limits.nic(port));
-    hosts.put(name, new Node(new Host(name, address, host.commandPrefix()), region, host));
+    hosts.put(name, new Node(new Host(name, address, host.commandPrefix()), region, host, port));
   }
 
   @Override
@@ -132,11 +132,19 @@ public final class ShapedNetwork implements Network, AutoCloseable {
     if (link != null) {
       link.limit(limited);
     }
-    if (shape.pairMbit() > 0) {
+    if (shape.pairMbit() > 0 || shape.nicMbit() > 0) {
       for (Node node : hosts.values()) {
         List<String> limits =
             new TrafficLimits(shape).sender("eth0", addressesOutside(node.region()));
         node.namespace().tc(limited ? limits : List.of("qdisc del dev eth0 root"));
+        if (shape.nicMbit() > 0) {
+          namespaces
+              .get(0)
+              .tc(
+                  limited
+                      ? new TrafficLimits(shape).nic(node.port())
+                      : List.of("qdisc del dev " + node.port() + " root"));
+        }
       }
     }
   }

@@ -1,33 +1,29 @@
 package io.picsou.bench.replica;
 
-import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.Envelope;
-import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Message;
-import io.picsou.core.protocol.ReceiverCounters;
 import io.picsou.core.protocol.ReceiverProtocol;
 
 /**
  * Wraps a correct receiver, and falsifies the acknowledgments that it sends to senders and peers.
  */
-final class ByzantineReceiver implements ReceiverProtocol {
+final class ByzantineReceiver extends ForwardingReceiver {
   private static final long EVERYTHING = Long.MAX_VALUE / 4;
   private static final long[] NOTHING_MORE = {};
 
-  private final ReceiverProtocol correct;
   private final FaultMode faultMode;
   private final int phi;
 
   ByzantineReceiver(ReceiverProtocol correct, FaultMode faultMode, int phi) {
-    this.correct = correct;
+    super(correct);
     this.faultMode = faultMode;
     this.phi = phi;
   }
 
   @Override
   public Envelope poll() {
-    Envelope next = correct.poll();
+    Envelope next = super.poll();
     return next == null ? null : new Envelope(next.peer(), next.epochs(), falsify(next.message()));
   }
 
@@ -52,45 +48,5 @@ final class ByzantineReceiver implements ReceiverProtocol {
               Math.max(0, actual.durable() - phi), Math.max(0, actual.held() - phi), NOTHING_MORE);
       case CORRECT, CRASHED -> actual;
     };
-  }
-
-  @Override
-  public void handle(Envelope envelope, long nowNanos) {
-    correct.handle(envelope, nowNanos);
-  }
-
-  @Override
-  public void tick(long nowNanos) {
-    correct.tick(nowNanos);
-  }
-
-  @Override
-  public long nextDeadlineNanos() {
-    return correct.nextDeadlineNanos();
-  }
-
-  @Override
-  public Evidence pollEvidence() {
-    return correct.pollEvidence();
-  }
-
-  @Override
-  public Frame deliver() {
-    return correct.deliver();
-  }
-
-  @Override
-  public long delivered() {
-    return correct.delivered();
-  }
-
-  @Override
-  public void durable(long sequence, long nowNanos) {
-    correct.durable(sequence, nowNanos);
-  }
-
-  @Override
-  public ReceiverCounters counters() {
-    return correct.counters();
   }
 }

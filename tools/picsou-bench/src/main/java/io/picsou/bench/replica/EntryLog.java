@@ -91,7 +91,10 @@ interface EntryLog extends AutoCloseable {
     }
   }
 
-  /** Writes the records of a log file, but allows the gaps that a log file rejects. */
+  /**
+   * Writes the records of a log file, but allows the gaps that a log file rejects. It keeps one
+   * segment.
+   */
   record Gapped(FileChannel channel) implements EntryLog {
     static Gapped open(Path path) {
       try {
@@ -105,6 +108,9 @@ interface EntryLog extends AutoCloseable {
     @Override
     public void append(Frame run) {
       try {
+        if (channel.position() >= Log.SEGMENT_BYTES) {
+          channel.truncate(0);
+        }
         ByteBuffer bytes = run.bytes();
         while (bytes.hasRemaining()) {
           channel.write(bytes);

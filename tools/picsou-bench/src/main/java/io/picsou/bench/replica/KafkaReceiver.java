@@ -4,6 +4,7 @@ import io.picsou.baseline.kafka.ConsumerSettings;
 import io.picsou.baseline.kafka.ConsumerShim;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
+import java.util.Map;
 
 /** A receiver of the Kafka baseline, which passes the entries of a consumer shim to its sink. */
 final class KafkaReceiver implements Replica {
@@ -83,7 +84,7 @@ final class KafkaReceiver implements Replica {
   @Override
   public ReplicaSample sample() {
     requireHealthy(shim.failure());
-    return sink.sample(new Traffic(0, shim.bytesReceived(), 0, 0, 0, 0));
+    return sink.sample(new Traffic(0, shim.bytesReceived(), 0, Map.of(), 0, 0));
   }
 
   @Override

@@ -3,13 +3,16 @@ package io.picsou.bench.replica;
 import io.picsou.baseline.kafka.ProducerCounters;
 import io.picsou.baseline.kafka.ProducerSettings;
 import io.picsou.baseline.kafka.ProducerShim;
+import java.util.Map;
 
 /** A sender of the Kafka baseline, which publishes its share of the log with a producer shim. */
 final class KafkaSender implements Replica {
+  private final int replica;
   private final ProducerShim shim;
   private final PacedSource source;
 
-  private KafkaSender(ProducerShim shim, PacedSource source) {
+  private KafkaSender(int replica, ProducerShim shim, PacedSource source) {
+    this.replica = replica;
     this.shim = shim;
     this.source = source;
   }
@@ -19,7 +22,8 @@ final class KafkaSender implements Replica {
     PacedSource source = new PacedSource(plan);
     try {
       ProducerSettings settings = ProducerSettings.of(plan.settings());
-      return new KafkaSender(ProducerShim.start(settings, after -> fresh(source, after)), source);
+      return new KafkaSender(
+          plan.replica(), ProducerShim.start(settings, after -> fresh(source, after)), source);
     } catch (InterruptedException e) {
       source.close();
       throw KafkaReceiver.interrupted(e);
@@ -56,7 +60,13 @@ final class KafkaSender implements Replica {
     KafkaReceiver.requireHealthy(shim.failure());
     ProducerCounters counters = shim.counters();
     Traffic traffic =
-        new Traffic(shim.bytesSent(), 0, shim.bytesReceived(), counters.ackedEntries(), 0, 0);
+        new Traffic(
+            shim.bytesSent(),
+            0,
+            shim.bytesReceived(),
+            Map.of(replica, counters.ackedEntries()),
+            0,
+            0);
     return new ReplicaSample(0, 0, source.read(), traffic);
   }
 

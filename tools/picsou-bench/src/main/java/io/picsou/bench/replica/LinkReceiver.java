@@ -15,10 +15,12 @@ final class LinkReceiver implements Replica {
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(50);
 
   private final ReceiverEndpoint endpoint;
+  private final CountingReceiver arrivals;
   private final EntrySink sink;
   private final WorkerThread drain;
 
-  private LinkReceiver(RolePlan plan, ReceiverEndpoint endpoint) {
+  private LinkReceiver(RolePlan plan, ReceiverEndpoint endpoint, CountingReceiver arrivals) {
+    this.arrivals = arrivals;
     this.endpoint = endpoint;
     this.sink = EntrySink.open(plan.sink());
     this.drain = new WorkerThread("drain of " + plan.name(), this::drain);
@@ -46,8 +48,9 @@ final class LinkReceiver implements Replica {
     if (plan.faultMode().isByzantine()) {
       core = new ByzantineReceiver(core, plan.faultMode(), options.link().phi());
     }
+    CountingReceiver counting = new CountingReceiver(wrapper.apply(core));
     return new LinkReceiver(
-        plan, ReceiverEndpoint.open(config.link(), replica, options, wrapper.apply(core)));
+        plan, ReceiverEndpoint.open(config.link(), replica, options, counting), counting);
   }
 
   @Override
@@ -74,7 +77,13 @@ final class LinkReceiver implements Replica {
     NetworkCounters network = endpoint.network();
     long local = network.bytesFromPeers();
     Traffic traffic =
-        new Traffic(network.bytesReceived() - local, local, 0, 0, 0, network.dropped());
+        new Traffic(
+            network.bytesReceived() - local,
+            local,
+            0,
+            arrivals.copiesBySender(),
+            0,
+            network.dropped());
     return sink.sample(traffic);
   }
 

@@ -6,6 +6,7 @@ import io.picsou.core.protocol.Side;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.endpoint.SenderEndpoint;
 import java.time.Duration;
+import java.util.Map;
 
 /** A sender of any strategy, which offers the entries of its source to its endpoint. */
 final class LinkSender implements Replica {
@@ -82,7 +83,7 @@ final class LinkSender implements Replica {
             0,
             0,
             endpoint.network().bytesReceived(),
-            counters.entriesSent(),
+            Map.of(),
             counters.entriesResent(),
             endpoint.network().dropped());
     return new ReplicaSample(endpoint.quacked(), 0, source.read(), traffic);

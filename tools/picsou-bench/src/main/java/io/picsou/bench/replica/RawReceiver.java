@@ -6,6 +6,7 @@ import io.grpc.ServerCall;
 import io.grpc.ServerServiceDefinition;
 import io.picsou.transport.ConnectionOptions;
 import io.picsou.transport.internal.grpc.GrpcFactory;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Discards the raw stream, and counts how many entries its bytes could have carried. */
@@ -52,7 +53,7 @@ final class RawReceiver implements Replica {
   public ReplicaSample sample() {
     long received = bytes.get();
     long entries = received / entryBytes;
-    return new ReplicaSample(entries, entries, 0, new Traffic(received, 0, 0, 0, 0, 0));
+    return new ReplicaSample(entries, entries, 0, new Traffic(received, 0, 0, Map.of(), 0, 0));
   }
 
   @Override

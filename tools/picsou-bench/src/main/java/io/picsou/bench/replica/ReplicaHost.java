@@ -21,6 +21,7 @@ import java.util.List;
  *   sample          responds with the progress of all replicas, as a HostSample
  *   pause           makes the senders stop reading
  *   finish LAST…    lets the senders of links 0 and 1 continue up to these sequences
+ *   stop NAME       closes the replica with this name, if this process has it
  *   report          responds with a ReplicaReport for each replica
  * </pre>
  *
@@ -124,6 +125,14 @@ public final class ReplicaHost {
       case "finish" -> {
         for (int i = 0; i < replicas.size(); i++) {
           replicas.get(i).finish(Long.parseLong(words[1 + roles.get(i).link()]));
+        }
+        yield Done.OK;
+      }
+      case "stop" -> {
+        for (int i = 0; i < replicas.size(); i++) {
+          if (roles.get(i).name().equals(words[1])) {
+            replicas.set(i, new CrashedReplica(() -> {})).close();
+          }
         }
         yield Done.OK;
       }

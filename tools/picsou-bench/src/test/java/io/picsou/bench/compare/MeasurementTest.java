@@ -42,11 +42,15 @@ class MeasurementTest {
   }
 
   private static ReplicaSample sent(long quacked) {
-    return new ReplicaSample(quacked, 0, quacked, new Traffic(0, 0, quacked, 2 * quacked, 0, 0));
+    return new ReplicaSample(quacked, 0, quacked, new Traffic(0, 0, quacked, Map.of(), 0, 0));
   }
 
   private static ReplicaSample received(long sequence) {
-    return new ReplicaSample(sequence, sequence, 0, new Traffic(sequence * 10, 0, 0, 0, 0, 0));
+    return new ReplicaSample(
+        sequence,
+        sequence,
+        0,
+        new Traffic(sequence * 10, 0, 0, Map.of(0, sequence, 1, sequence / 2), 0, 0));
   }
 
   private static Measurement measured(Guarantee guarantee) {
@@ -108,8 +112,14 @@ class MeasurementTest {
     Measurement measured = measured(Guarantee.EVERYTHING);
     assertThat(measured.cpuSeconds()).containsExactly(Map.entry("all", 1.0));
     assertThat(measured.peakMegabytes()).containsExactly(Map.entry("all", 100.0));
-    assertThat(measured.wire().copies()).isEqualTo(800 / 300.0);
-    assertThat(measured.wire().crossBytes()).isEqualTo(7_000 / 300.0);
-    assertThat(measured.wire().ackBytes()).isEqualTo(400 / 300.0);
+  }
+
+  @Test
+  void entriesInTransitDoNotDistortTheTraffic() {
+    RoundResult.Wire wire = measured(Guarantee.EVERYTHING).wire(sample(5, 700, 700, 700));
+    assertThat(wire.copies()).isEqualTo(3);
+    assertThat(wire.busiestSender()).isEqualTo(2);
+    assertThat(wire.crossBytes()).isEqualTo(20);
+    assertThat(wire.ackBytes()).isEqualTo(1);
   }
 }

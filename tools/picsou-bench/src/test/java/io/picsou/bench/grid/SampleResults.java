@@ -84,6 +84,7 @@ public final class SampleResults {
         null,
         Map.of("all", 1.0),
         null,
+        null,
         new RoundResult.Verdict(1, 0, List.of()));
   }
 }
