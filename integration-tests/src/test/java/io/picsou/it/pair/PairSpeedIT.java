@@ -23,6 +23,7 @@ import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.SlowDisk;
+import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.testkit.ConnectWorkers;
 import io.picsou.testkit.Host;
@@ -39,8 +40,10 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
@@ -116,7 +119,7 @@ class PairSpeedIT {
   @Test
   void plannedSwitch() throws Exception {
     startServers(3, "");
-    fill(2_000, 0);
+    fill(a, KEYS, 2_000, /* leased= */ false);
     Path backup = backUp(a);
     copy();
     print("switch without a bump", clientsWait(pair, "b"));
@@ -126,14 +129,23 @@ class PairSpeedIT {
     restorePrimary(backup);
   }
 
+  /** The standby is a former primary, as it is after the rehearsal of the installation guide. */
   @Test
   void recovery() throws Exception {
-    startServers(1, "");
-    b.restore(backUp(b), /* sameId= */ true, "--bump-revision=1000000000000", "--mark-compacted");
-    fill(1_000, KEYS / 5);
+    startServers(3, "");
+    bump(a, RevisionGap.BUMP);
+    fill(b, KEYS - KEYS / 5, 1_000, /* leased= */ false);
+    print(
+        "first copy, without the leased keys", time(pair, "Copying", "has all", "start", "b", "a"));
+    print("planned switch, without the leased keys", clientsWait(pair, "a"));
+    bump(b, 2 * RevisionGap.BUMP);
+    PairFixture.connect(pair, output -> {}, 0, "start", "a", "b");
+    // The switch would have put these keys in order, which makes the next promotion cheaper.
+    fill(a, KEYS / 5, 1_000, /* leased= */ true);
     Path backup = backUp(a);
-    copy();
-    a.kill(0);
+    await().atMost(TIMEOUT).untilAsserted(() -> assertHasAllKeys(b));
+
+    IntStream.range(0, 3).forEach(a::kill);
     workerOfA.close();
 
     Path log = directory.resolve("failover.log");
@@ -158,7 +170,7 @@ class PairSpeedIT {
   @Test
   void copyAge() throws Exception {
     startServers(3, "picsou.bandwidth.limit.bytes.per.second=1250000");
-    fill(2_000, 0);
+    fill(a, KEYS, 2_000, /* leased= */ false);
     copy();
     try (TimedWrites writes =
             new TimedWrites(
@@ -233,12 +245,17 @@ class PairSpeedIT {
     }
   }
 
+  private void bump(EtcdCluster cluster, long revisions) {
+    cluster.restore(
+        backUp(cluster), /* sameId= */ true, "--bump-revision=" + revisions, "--mark-compacted");
+  }
+
   private void copy() {
     print("first copy", time(pair, "Copying", "has all", "start", "a", "b"));
   }
 
   private Path backUp(EtcdCluster cluster) {
-    Path backup = directory.resolve("backup-" + cluster.port(0));
+    Path backup = directory.resolve("backup-" + UUID.randomUUID());
     Etcdctl.save(cluster, backup);
     return backup;
   }
@@ -292,15 +309,15 @@ class PairSpeedIT {
    * Fills the primary as Kubernetes does: names are random, values compress well, and keys share
    * leases.
    */
-  private void fill(int bytes, int leasedKeys) {
+  private static void fill(EtcdCluster primary, int keys, int bytes, boolean leased) {
     Random random = new Random(1);
     byte[] noise = new byte[bytes / 8];
     long lease = 0;
-    try (EtcdClient client = a.client(0)) {
-      for (int first = 0; first < KEYS; first += KEYS_PER_REVISION) {
+    try (EtcdClient client = primary.client(0)) {
+      for (int first = 0; first < keys; first += KEYS_PER_REVISION) {
         List<RequestOp> puts = new ArrayList<>();
-        for (int i = first; i < Math.min(KEYS, first + KEYS_PER_REVISION); i++) {
-          boolean leased = i < leasedKeys;
+        for (int i = first; i < Math.min(keys, first + KEYS_PER_REVISION); i++) {
+
           if (leased && i % KEYS_PER_LEASE == 0) {
             lease = client.grant(TTL_SECONDS);
           }
@@ -308,12 +325,14 @@ class PairSpeedIT {
               "app/%s/%03d/%016x"
                   .formatted(leased ? "events" : "pods", i % DIRECTORIES, random.nextLong());
           random.nextBytes(noise);
-          puts.add(
-              EtcdClient.putOp(key, HexFormat.of().formatHex(noise).repeat(4), leased ? lease : 0));
+          puts.add(EtcdClient.putOp(key, HexFormat.of().formatHex(noise).repeat(4), lease));
         }
         client.txn(puts);
       }
-      client.compact(client.revision());
+      // Leased keys are written while the pair runs, whose source still needs their revisions.
+      if (!leased) {
+        client.compact(client.revision());
+      }
     }
   }
 

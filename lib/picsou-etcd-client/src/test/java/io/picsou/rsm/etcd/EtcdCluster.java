@@ -21,6 +21,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 
@@ -52,7 +54,7 @@ public final class EtcdCluster implements AutoCloseable {
   /** The duration of an fsync, or null if the members use the machine's own disk. */
   private final Duration fsync;
 
-  private final Map<Integer, SlowDisk> disks = new HashMap<>();
+  private final Map<Integer, SlowDisk> disks = new ConcurrentHashMap<>();
 
   private EtcdCluster(
       Path directory,
@@ -294,11 +296,16 @@ public final class EtcdCluster implements AutoCloseable {
   public void restore(Path backup, boolean sameId, String... more) {
     servers.close();
     String token = sameId ? servers.token() : UUID.randomUUID().toString();
+    // Members have their own machines in production, so they are restored at the same time.
+    List<CompletableFuture<Void>> restores = new ArrayList<>();
     for (int member : all()) {
       List<String> options = new ArrayList<>(List.of(more));
       options.addAll(servers.identity(member, token));
-      runOnDisk(member, () -> Etcdctl.restore(backup, data(member), options));
+      Runnable restore =
+          () -> runOnDisk(member, () -> Etcdctl.restore(backup, data(member), options));
+      restores.add(CompletableFuture.runAsync(restore, work -> new Thread(work).start()));
     }
+    restores.forEach(CompletableFuture::join);
     restartAll(all());
   }
 
