@@ -55,7 +55,7 @@
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
     <!-- Each version is declared here, and only here. The first is Picsou's own. -->
-    <revision>1.5.0</revision>
+    <revision>1.6.0</revision>
     <grpc.version>1.86.0</grpc.version>
     <protobuf.version>3.25.9</protobuf.version>
     <netty.version>4.2.22.Final</netty.version>
