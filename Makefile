@@ -66,8 +66,8 @@ docs:                    ## rewrites the references of settings and commands fro
 	$(MVN) -q -pl integration-tests -am test -Dtest=ConfigurationDocTest,CommandsDocTest \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.docs.write=true
 
-charts:                  ## redraws docs/images/regions.svg from docs/results, which scripts/benchmarks.sh writes
-	$(MVN) -q -pl tools/picsou-bench -am test -Dtest=RegionsChartTest \
+charts:                  ## rewrites the charts and the table of claims from docs/results, which scripts/benchmarks.sh writes
+	$(MVN) -q -pl tools/picsou-bench -am test -Dtest=PublishedResultsTest \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.docs.write=true
 
 api:                     ## adds new public types and members to integration-tests/public-api.txt

@@ -1,22 +1,25 @@
 #!/usr/bin/env bash
 # benchmarks.sh [NAME...] runs the named measurements of docs/benchmarks.md, or all of them, which takes about three hours
-# on two CPUs. Each one writes its command, the version and its results to docs/results/NAME.txt. Those of picsou bench also
-# write their rounds to NAME.json. A failed measurement changes no file. Run `make charts` afterwards.
+# on two CPUs. The name "claims" stands for all measurements of the paper's claims. Each one writes its command, the version
+# and its results to docs/results/NAME.txt. Those of picsou bench also write their rounds to NAME.json. A failed measurement
+# changes no file. At the end, the charts and the table of claims are generated again.
 #
-# It needs an idle Linux machine with etcd, and root for shaped networks. The servers keep up to 12 GB in /dev/shm, or in
-# $PICSOU_BENCH_DATA. On a disk, Kafka and etcd would be limited by that disk.
+# It needs an idle Linux machine with etcd, and root for shaped networks. The servers keep up to 12 GB on the disk of
+# /var/tmp, or in /dev/shm if a measurement is about CPUs or links. $PICSOU_BENCH_DATA replaces both directories.
 set -euo pipefail
 unset CDPATH
 cd "$(dirname "$0")/.."
 . scripts/lib.sh
 
 names=()
-declare -A commands
+declare -A commands directories
 
 # define NAME ARGUMENTS adds a measurement with these arguments of picsou bench, or with "pair" and those of measure_pair.
+# Its servers keep their files in $directory.
 define() {
   names+=("$1")
   commands[$1]=$2
+  directories[$1]=${PICSOU_BENCH_DATA:-$directory}
 }
 
 # measure_pair METHOD MAVEN_OPTION... runs a method of PairSpeedIT three times.
@@ -24,7 +27,7 @@ measure_pair() {
   local etcd round
   etcd=${PICSOU_ETCD:-$(scripts/install-newer-etcd.sh)} || return
   echo "PairSpeedIT#$*"
-  echo "$version; $("$etcd/etcd" --version | sed -n 1p) with a login and fsync of 5 ms; data in $data"
+  echo "$version; $("$etcd/etcd" --version | sed -n 1p) with a login and fsync of 5 ms; data on $file_system"
   for round in 1 2 3; do
     MODULES=system scripts/run-tests.sh benchmark -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false \
       -Dit.test="PairSpeedIT#$1" -Dpicsou.etcd="$etcd" -Dpicsou.data="$data" "${@:2}" >&2 || return
@@ -35,12 +38,13 @@ measure_pair() {
 
 # measure NAME
 measure() {
-  local arguments
+  local arguments data=${directories[$1]} file_system
+  file_system=$(df --output=fstype "$data" | tail -n 1) || return
   read -r -a arguments <<<"${commands[$1]}"
   if [ "${arguments[0]}" = pair ]; then
     measure_pair "${arguments[@]:1}"
   else
-    printf './picsou bench %s\n%s; data in %s\n\n' "${commands[$1]}" "$version" "$data"
+    printf './picsou bench %s\n%s; data on %s\n\n' "${commands[$1]}" "$version" "$file_system"
     ./picsou bench "${arguments[@]}" --data "$data" --out "$work/$1.json"
   fi
 }
@@ -48,22 +52,38 @@ measure() {
 links='--pair-mbit 0.5 --rtt-ms 60'
 line='--line-mbit 4 --rtt-ms 60'
 all='--systems PICSOU,MIRRORMAKER,MIRRORMAKER_UNORDERED'
-compare='compare --rounds 1 --no-ceiling'
-kafka="$compare --strategies PICSOU,KAFKA --replicas 3 $links --warmup 2 --seconds 20"
-loopback="$compare --strategies PICSOU,ATA,KAFKA --warmup 15 --set topic.retention.bytes=536870912"
-nic="$compare --bytes 10000 --nic-mbit 100 --warmup 2 --seconds 5"
+kafka="compare --rounds 1 --no-ceiling --strategies PICSOU,KAFKA --replicas 3 $links --warmup 2 --seconds 20"
 etcd='connect --etcd --members 3 --loads 100,0 --seconds 10 --warm-up 24 --rounds 3'
 # Timers determine a pause, so these JVMs only have to start quickly.
 worker_loss='connect --etcd --systems PICSOU,MIRRORMAKER --workers 3 --loads 100 --seconds 3 --warm-up 0 --rounds 1 --runs 3'
 worker_loss+=' --give-up 20 --java=-XX:+UseSerialGC --java=-XX:TieredStopAtLevel=1'
 long_line='connect --bytes 10000 --line-mbit 200 --rtt-ms 60 --seconds 8 --rounds 3'
-# The brokers are still getting faster after two minutes, so the warm-up may take 320 s.
-durable='compare --rounds 3 --no-ceiling --strategies PICSOU,KAFKA --acks durable --warmup 40 --seconds 20'
+durable='compare --rounds 3 --no-ceiling --acks durable'
+plain_kafka="$durable --strategies PICSOU,KAFKA --bytes 10000 --set topic.retention.bytes=536870912"
+nic="$durable --bytes 10000 --nic-mbit 40 --warmup 2 --seconds 10"
+# With hundreds of busy threads, the optimizing compiler would need minutes. Large entries are mostly copied, and gain little from it.
+sizes="$durable --strategies PICSOU,ATA,OST --bytes 1000000 --warmup 1.5 --seconds 10"
+sizes+=' --java=-XX:+UseParallelGC --java=-XX:NewRatio=1 --java=-XX:+UseTransparentHugePages --java=-XX:TieredStopAtLevel=1'
+regions="$durable --source etcd --replicas 3 --bytes 10000 --load 35 --pair-mbit 2 --rtt-ms 60 --warmup 2 --seconds 12"
 
-define recovery 'pair recovery -Dpicsou.keys=500000'
+directory=/var/tmp
+define kafka-durable "$plain_kafka --warmup 10 --seconds 20"
+define kafka-latency "$plain_kafka --load 500 --warmup 5 --seconds 10"
+define recovery 'pair recovery -Dpicsou.keys=100000'
+define claim-crash "$nic --strategies PICSOU,ATA,LL,OTU --crash"
+define claim-regions "$regions --strategies PICSOU,OST,ATA,LL,OTU"
+for behavior in ack-inf ack-zero ack-delay; do
+  define "claim-$behavior" "$nic --strategies PICSOU,ATA --byzantine $behavior"
+done
+
+directory=/dev/shm
+for replicas in 4 10 19; do
+  define "claim-size-$replicas" "$sizes --replicas $replicas"
+done
+define claim-cpu "$durable --strategies PICSOU,ATA --replicas 7 --bytes 1000000 --byzantine ack-inf --warmup 2 --seconds 10"
+define mirrormaker 'connect --systems PICSOU,PACKED,MIRRORMAKER --bytes 1000 --entries 600000 --warm-up 4 --rounds 3'
 define copy-age 'pair copyAge -Dpicsou.keys=50000 -Dpicsou.seconds=30'
 define planned-switch 'pair plannedSwitch -Dpicsou.keys=200000'
-define kafka-durable "$durable --bytes 10000 --set topic.retention.bytes=536870912"
 define etcd "$etcd"
 define etcd-reversed "$etcd --systems MIRRORMAKER,PICSOU"
 define worker-loss-default-delay "$worker_loss --rebalance-delay-ms 300000"
@@ -77,24 +97,17 @@ define sites-random-links "connect $all --bytes 1800 $links --warm-up 0 --rounds
 define sites-random-line "connect --bytes 1800 $line --warm-up 0 --rounds 1"
 define kafka-history "$kafka --source history"
 define kafka-random "$kafka --bytes 1800 --set batch.bytes=32768"
-define loopback-100b "$loopback --bytes 100"
-define loopback-10kb "$loopback --bytes 10000"
-define loopback-1mb "$loopback --bytes 1000000"
-define replicas-19 "$compare --strategies PICSOU,ATA --bytes 100 --replicas 19 --warmup 15"
-define byzantine "$compare --strategies PICSOU,ATA --bytes 10000 --thresholds byzantine --warmup 15"
-define nic "$nic --strategies PICSOU,ATA"
-define nic-crash 'compare --rounds 3 --no-ceiling --bytes 10000 --nic-mbit 100 --warmup 10 --seconds 15 --strategies PICSOU,ATA --crash'
-for behavior in ack-inf ack-zero ack-delay; do
-  define "nic-$behavior" "$nic --strategies PICSOU,ATA --byzantine $behavior"
-done
-define etcd-regions "$compare --strategies PICSOU,ATA --source etcd --replicas 3 --bytes 50000 --load 45 --pair-mbit 4 --rtt-ms 60 --warmup 15"
 
 [ $# -gt 0 ] || set -- "${names[@]}"
-for name in "$@"; do
-  [[ -n "$name" && -n "${commands[$name]:-}" ]] || die "there is no measurement '$name'; there are: ${names[*]}"
+selected=()
+for wanted in "$@"; do
+  [[ "$wanted" = claims || (-n "$wanted" && -n "${commands[$wanted]:-}") ]] \
+    || die "there is no measurement '$wanted'; there are: claims ${names[*]}"
+  for name in "${names[@]}"; do
+    if [[ "$name" = "$wanted" || ("$wanted" = claims && "$name" = claim-*) ]]; then selected+=("$name"); fi
+  done
 done
 
-data=${PICSOU_BENCH_DATA:-/dev/shm}
 version="$(./picsou --version); $(nproc) CPUs; $(date -u +%F)"
 work=$(mktemp -d)
 mkdir "$work/results"
@@ -102,7 +115,7 @@ mkdir "$work/results"
 trap 'cp -R "$work/results" docs/ && rm -rf "$work"' EXIT
 trap 'exit 130' INT
 failed=()
-for name in "$@"; do
+for name in "${selected[@]}"; do
   began=$SECONDS
   if measure "$name" | tee "$work/$name.txt"; then
     mv "$work/$name".* "$work/results/"
@@ -112,3 +125,5 @@ for name in "$@"; do
   say "$name took $((SECONDS - began)) s"
 done
 [ ${#failed[@]} -eq 0 ] || die "these measurements failed: ${failed[*]}"
+cp -R "$work/results" docs/
+make charts
