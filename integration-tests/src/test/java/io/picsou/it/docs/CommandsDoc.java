@@ -1,11 +1,13 @@
 package io.picsou.it.docs;
 
 import io.picsou.cli.Picsou;
+import java.lang.reflect.Member;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -16,6 +18,13 @@ import picocli.CommandLine.Model.OptionSpec;
 /** Generates the command references from the definitions that {@code --help} prints. */
 final class CommandsDoc {
   private static final Set<String> FOR_DEVELOPERS = Set.of("sim", "shim", "bench");
+
+  /** The headings of the options that several commands share, by the class that declares them. */
+  private static final Map<String, String> SHARED_OPTIONS =
+      Map.of(
+          "RestLogin", "Connect login",
+          "EtcdLogin$Source", "etcd login",
+          "EtcdLogin$Target", "etcd target login");
 
   private static final String INTRODUCTION =
       """
@@ -44,11 +53,12 @@ final class CommandsDoc {
       <!-- Generated from the commands' definitions by `make docs`. Do not edit. -->
 
       These commands run the [simulator](../design/simulator.md), the [Kafka baseline](../kafka-baseline.md) and the [benchmarks](../benchmark-method.md).
-      The benchmark commands exist only in a checkout. [Commands](commands.md) lists all others, and the environment variables.
+      `picsou COMMAND --help` lists their options. The benchmark commands exist only in a checkout. [Commands](commands.md) describes all others.
 
       """;
 
   private final CommandSpec root = Picsou.commandLine().getCommandSpec();
+  private final Map<String, List<ArgSpec>> sharedOptions = new TreeMap<>();
   private final StringBuilder page;
 
   private CommandsDoc(String introduction) {
@@ -58,27 +68,47 @@ final class CommandsDoc {
   /** Returns the text of each page by its file name in docs/reference. */
   static Map<String, String> pages() {
     return Map.of(
-        "commands.md", new CommandsDoc(INTRODUCTION).text(/* forDevelopers= */ false),
-        "developer-commands.md",
-            new CommandsDoc(DEVELOPER_INTRODUCTION).text(/* forDevelopers= */ true));
+        "commands.md", new CommandsDoc(INTRODUCTION).reference(),
+        "developer-commands.md", new CommandsDoc(DEVELOPER_INTRODUCTION).developerList());
   }
 
-  private String text(boolean forDevelopers) {
+  private String reference() {
     List<CommandSpec> commands =
-        subcommands(root)
-            .filter(each -> FOR_DEVELOPERS.contains(each.name()) == forDevelopers)
-            .toList();
+        subcommands(root).filter(each -> !FOR_DEVELOPERS.contains(each.name())).toList();
     overview(commands);
-    for (CommandSpec command : commands) {
-      section(command);
-      below(command).forEach(this::section);
-    }
+    commands.stream().flatMap(CommandsDoc::withSubcommands).forEach(this::section);
+    sharedOptions.forEach(
+        (heading, options) -> {
+          page.append("## ").append(heading).append("\n\n");
+          table("Option", options.stream().map(CommandsDoc::row));
+        });
     return page.toString().stripTrailing() + "\n";
+  }
+
+  private String developerList() {
+    subcommands(root).filter(each -> FOR_DEVELOPERS.contains(each.name())).forEach(this::outline);
+    return page.toString().stripTrailing() + "\n";
+  }
+
+  private void outline(CommandSpec command) {
+    page.append("## ").append(command.qualifiedName()).append("\n\n");
+    page.append(markdown(summary(command))).append("\n\n");
+    table(
+        "Command",
+        below(command).map(each -> Map.entry("`" + each.qualifiedName() + "`", summary(each))));
+  }
+
+  private static String summary(CommandSpec command) {
+    return command.usageMessage().description()[0];
+  }
+
+  private static Stream<CommandSpec> withSubcommands(CommandSpec command) {
+    return Stream.concat(Stream.of(command), below(command));
   }
 
   /** Returns all commands below the root that {@code --help} lists, each before its subcommands. */
   static Stream<CommandSpec> below(CommandSpec parent) {
-    return subcommands(parent).flatMap(each -> Stream.concat(Stream.of(each), below(each)));
+    return subcommands(parent).flatMap(CommandsDoc::withSubcommands);
   }
 
   private static Stream<CommandSpec> subcommands(CommandSpec parent) {
@@ -105,11 +135,37 @@ final class CommandsDoc {
         page.append(markdown(paragraph)).append("\n\n");
       }
     }
-    table("Command", subcommands(command).map(CommandsDoc::link));
-    table("Argument", arguments(command).map(CommandsDoc::row));
+    links("Commands", subcommands(command).map(CommandSpec::qualifiedName));
+    Map<String, List<ArgSpec>> byHeading =
+        arguments(command).collect(Collectors.groupingBy(CommandsDoc::sharedHeading));
+    table("Argument", byHeading.getOrDefault("", List.of()).stream().map(CommandsDoc::row));
+    byHeading.remove("");
+    sharedOptions.putAll(byHeading);
+    links("More options", byHeading.keySet().stream().sorted());
     if (!command.usageMessage().exitCodeList().equals(root.usageMessage().exitCodeList())) {
       exitCodes(command);
     }
+  }
+
+  /** Returns the heading under which a shared option is listed, or "" for any other argument. */
+  private static String sharedHeading(ArgSpec argument) {
+    if (!(argument.userObject() instanceof Member member)) {
+      return "";
+    }
+    String type = member.getDeclaringClass().getName();
+    return SHARED_OPTIONS.getOrDefault(type.substring(type.lastIndexOf('.') + 1), "");
+  }
+
+  /** Appends a paragraph of links to headings of this page, unless there are none. */
+  private void links(String label, Stream<String> headings) {
+    List<String> links = headings.map(each -> "[%s](#%s)".formatted(each, anchor(each))).toList();
+    if (!links.isEmpty()) {
+      page.append(label).append(": ").append(String.join(", ", links)).append(".\n\n");
+    }
+  }
+
+  private static String anchor(String heading) {
+    return heading.toLowerCase(Locale.ROOT).replace(' ', '-');
   }
 
   /** Returns a command's parameters, and then the options that not all commands have. */
@@ -143,9 +199,7 @@ final class CommandsDoc {
 
   private static Map.Entry<String, String> link(CommandSpec command) {
     String name = command.qualifiedName();
-    return Map.entry(
-        "[`%s`](#%s)".formatted(name, name.replace(' ', '-')),
-        command.usageMessage().description()[0]);
+    return Map.entry("[`%s`](#%s)".formatted(name, anchor(name)), summary(command));
   }
 
   private static Map.Entry<String, String> row(ArgSpec argument) {

@@ -33,7 +33,8 @@ class CommandsDocTest {
     String text = String.join("", CommandsDoc.pages().values());
 
     CommandsDoc.below(Picsou.commandLine().getCommandSpec())
-        .forEach(each -> assertThat(text).containsOnlyOnce("# " + each.qualifiedName() + "\n"));
+        .map(each -> "# %1$s\n|\\| `%1$s` ".formatted(each.qualifiedName()))
+        .forEach(entry -> assertThat(text.split(entry, -1)).as(entry).hasSize(2));
   }
 
   @Test

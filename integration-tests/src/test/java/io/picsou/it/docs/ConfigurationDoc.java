@@ -47,7 +47,7 @@ final class ConfigurationDoc {
 
       ## Rules for every connector
 
-      `EtcdCdcSourceConnector` does not write a log, so only the last rule applies to it.
+      `EtcdCdcSourceConnector` does not write a log, so only the last two rules apply to it.
 
       * The etcd and Picsou connectors run all replicas of their cluster, and so do the file and RSM
         connectors that have `rsm.replicas`. Partition i of the topic is
@@ -65,9 +65,9 @@ final class ConfigurationDoc {
       * Sources need the default `transaction.boundary=poll`, because a receiver acknowledges entries when
         their transaction commits.
       * An unknown setting with one of Picsou's prefixes, such as `picsou.` or `etcd.`, is an error. Any other is
-        ignored, with a warning if it resembles a setting or concerns TLS. Only the validation of a capture also
-        fails for a typo of up to two characters in a setting that shapes its records, such as `snapshot.mod`. Settings that end in `.ms` are in milliseconds, and those that
-        end in `.bytes` are in bytes. An optional setting has its default if it is null, or empty where that is not a valid value.
+        ignored, with a warning if it resembles a setting or concerns TLS. `EtcdCdcSourceConnector` also fails
+        validation for a likely typo in a setting that shapes its records, such as `snapshot.mod`.
+      * An optional setting has its default if it is null, or empty where that is not a valid value.
 
       [Records and offsets](reference/records.md) describes what the connectors write to Kafka. The
       [glossary](reference/glossary.md) defines terms such as link, stake and stripe.

@@ -34,8 +34,8 @@ public record OwnClass<T>(String key, Class<T> type, String purpose) {
                 ConfigDef.NO_DEFAULT_VALUE,
                 ConfigDef.LambdaValidator.with(this::check, () -> "a " + type.getSimpleName()),
                 Importance.HIGH,
-                ("Your class that %s: a %s. It gets all settings that begin with %s. Put its jar"
-                        + " into this plugin's directory.")
+                ("Your class that %s. It must implement %s, and gets all settings with the prefix"
+                        + " '%s'. Put its jar into this plugin's directory.")
                     .formatted(purpose, type.getName(), prefix())));
   }
 

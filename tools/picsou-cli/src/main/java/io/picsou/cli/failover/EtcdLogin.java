@@ -56,7 +56,8 @@ public abstract class EtcdLogin {
         names = "--cert",
         paramLabel = "FILE",
         description =
-            "Client certificate for it, in PEM format. For a key store, see docs/failover.md.")
+            "Client certificate for that cluster, in PEM format. For a key store, see"
+                + " docs/failover.md.")
     private String certificate;
 
     @Option(names = "--key", paramLabel = "FILE", description = "Key of that certificate.")

@@ -10,11 +10,14 @@ import java.io.PrintWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.IModelTransformer;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
@@ -22,6 +25,7 @@ import picocli.CommandLine.Spec;
 /** {@code picsou shim brokers}: a Kafka cluster to try the shims on. */
 @Command(
     name = "brokers",
+    modelTransformer = ShimBrokersCommand.HideConnectorOptions.class,
     description = {
       "Runs a new Kafka cluster on free ports of this machine, and prints its addresses.",
       "Stops it on SIGINT and SIGTERM."
@@ -98,5 +102,17 @@ final class ShimBrokersCommand implements Callable<Integer> {
         .withLibs(libs)
         .at(Collections.nCopies(brokers, Place.loopback()))
         .withHeap(heap);
+  }
+
+  /** Hides the stop conditions that concern connectors. They are released, so they stay valid. */
+  static final class HideConnectorOptions implements IModelTransformer {
+    @Override
+    public CommandSpec transform(CommandSpec command) {
+      for (String name : List.of("--until-idle", "--give-up", "--until-failure")) {
+        OptionSpec option = command.findOption(name);
+        command.remove(option).addOption(option.toBuilder().hidden(true).build());
+      }
+      return command;
+    }
   }
 }
