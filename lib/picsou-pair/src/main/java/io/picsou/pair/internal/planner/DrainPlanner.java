@@ -37,6 +37,12 @@ import java.util.stream.Stream;
  * to commit their offsets. Offsets can show that entries are missing, but never that none is,
  * because a receiver that crashes commits none. Without a proof, the drain fails if entries are
  * known to be missing or the sink is known not to work. Otherwise it is unverified.
+ *
+ * <p>A task proves that its broker answers by reading its last record again, so an empty partition
+ * gives no proof. The tasks are replaced after their session timeout and the group's recovery time,
+ * or sooner if waiting cannot help: all have failed, the topic lacks an entry or may not exist, or
+ * the standby has new addresses or credentials. After the loss of a broker, tasks can recover
+ * minutes before the workers can stop a connector, so a drain may end with a stop still pending.
  */
 record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
   /** How long the link may deliver nothing before the rest of the primary's topic is given up. */

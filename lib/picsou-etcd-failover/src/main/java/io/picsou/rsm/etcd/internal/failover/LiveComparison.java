@@ -27,6 +27,10 @@ import java.util.stream.Stream;
  * <p>{@link #prepare} opens a {@link ChangeFeed} for each site, and then compares all keys once. A
  * key that was equal stays so until a feed reports it, so later comparisons look only at the other
  * keys. Without the feeds, each comparison reads all keys. Not thread-safe.
+ *
+ * <p>There are no feeds if the user may not read all keys, if the changes exceed the heap, or if
+ * the keys are too few to need them. The same holds once a watch is lost for good, as after a
+ * restore, and for a switch that is repeated after the fence.
  */
 final class LiveComparison implements AutoCloseable {
   /** Reading fewer bytes than this does not keep clients waiting. */

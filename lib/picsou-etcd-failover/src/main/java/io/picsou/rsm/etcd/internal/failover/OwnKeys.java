@@ -12,6 +12,10 @@ import java.util.function.Predicate;
 /**
  * Tells the keys of a standby's own clients from the replicated ones, by what the sink has
  * recorded. A replicated key remains one when a promotion raises its mod revision.
+ *
+ * <p>Unless the replicated prefixes are known, all keys that were created since the sink last
+ * looked for foreign keys count as the standby's own. A sink with {@code etcd.foreign.keys=replace}
+ * does not look for any.
  */
 final class OwnKeys {
   private OwnKeys() {}

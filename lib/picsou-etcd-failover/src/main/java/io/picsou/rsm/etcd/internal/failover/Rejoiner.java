@@ -39,6 +39,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>The records only allow an attempt. Each attempt first compares all keys with the new primary
  * as it was at the end of its promotion. It changes no value, and creates or deletes only keys
  * whose lease has expired on one side. Not thread-safe.
+ *
+ * <p>A new copy is made instead if a client has changed the old primary or keeps writing to it, if
+ * the leased keys do not fit into the heap, or if etcd rejects a request. Connectors also need one
+ * if the switch has not begun their log, or if its settings have changed or come from a config
+ * provider.
  */
 final class Rejoiner {
   /** A client that keeps writing the same values passes each comparison, and fails each attempt. */

@@ -16,6 +16,9 @@ import java.util.stream.Collectors;
  * created without it, and a single <em>bulk transaction</em> then attaches as many as fit into a
  * request. That stores their values once more. Immutable.
  *
+ * <p>If a client writes a key just before the bulk transaction, the key keeps that value but gets
+ * the lease. The verification then fails.
+ *
  * @param sizes the number of keys of each large lease, by its ID at the source
  * @param deferred the keys of the leases that get a bulk transaction
  * @param bulkBytes the size of the operations in a bulk transaction

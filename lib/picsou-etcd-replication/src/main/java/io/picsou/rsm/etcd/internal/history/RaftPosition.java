@@ -8,6 +8,10 @@ import java.util.regex.Pattern;
  * a new log, even if the cluster keeps its ID. The stored form is {@code TERM:INDEX:SURPLUS}.
  * Immutable.
  *
+ * <p>A bump always lowers the surplus. Lease grants and logins add entries but no revisions, so
+ * enough of them can hide a restore without a bump. The term is no evidence, because a member that
+ * has installed a Raft snapshot reports an old one.
+ *
  * @param term only older releases compare it
  * @param surplus the index minus the revision. An entry makes at most one revision, whereas a
  *     restored cluster starts with all revisions of its backup, and hardly any entries

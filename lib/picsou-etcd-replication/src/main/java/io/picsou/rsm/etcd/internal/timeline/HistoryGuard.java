@@ -29,6 +29,11 @@ import java.util.TreeMap;
  * <p>The state is the {@link AppliedHistory}, which is absent while unchecked. Only a new copy or a
  * promotion ends the state diverged. Entries that any hop drops as duplicates hide nothing, because
  * the digest in the next one covers them. Not thread-safe.
+ *
+ * <p>A rollback before a gap stays undetected if all lost writes follow the standby's last anchor
+ * and no witness shows them, or if the sources have begun more timelines since than they store. The
+ * guard also misses histories whose 32-bit digests are equal by chance. After a restart during the
+ * write of a value that fills a whole request, it checks nothing until the next anchor.
  */
 public final class HistoryGuard {
   /** An entry that is not applied yet, with the history after it, which is null if unchecked. */

@@ -12,6 +12,11 @@ import java.util.regex.Pattern;
  * What a source cluster knows about its past, even after a compaction. The stored form is {@code v1
  * revision=R}, followed by words {@code timeline=T} and {@code witness=W}. Immutable.
  *
+ * <p>A standby accepts a snapshot after a gap if these timelines contain its last anchor, or end at
+ * its own digest. It also accepts a list that has only later timelines of the same cluster, because
+ * the list was cut, or all sources have accepted a restore that lost only heartbeats. A rebuilt
+ * cluster has no anchor, and continues no history.
+ *
  * @param revision a revision at which the cluster had this past
  * @param timelines its latest timelines, oldest first. There is at least one
  * @param witnesses each {@link Witness} as it is stored. Those of other releases are passed on too,
