@@ -10,6 +10,10 @@ import java.util.TreeSet;
  * Tracks the entries that a sender cannot supply, because its log has a gap or they were deleted.
  * It also tracks the snapshot starts at which a receiver can resume instead (docs/protocol.md,
  * section 7). Not thread-safe.
+ *
+ * <p>At a gap in its own log, a sender waits until the QUACK reaches the snapshot start, because
+ * other senders may have the entries and no window spans a gap. The first entry of a trimmed log
+ * counts as a start for receivers that lack entry 1, whose sinks must have the earlier entries.
  */
 public final class LogGaps {
   /** The maximum number of remembered snapshot starts. The lowest are evicted first. */

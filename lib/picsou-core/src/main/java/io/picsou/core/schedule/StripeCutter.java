@@ -10,6 +10,10 @@ import java.util.function.LongPredicate;
  * sizes falls apart into very short runs. Version 2 divides the log into blocks. A small entry gets
  * the stripe length of the largest entry in its block so far, and at least a whole block. Not
  * thread-safe.
+ *
+ * <p>Each receiver reports the lowest version among itself and its senders. A sender uses version 1
+ * while receivers with a stake of r + 1 report it. After a change, it assigns all entries after the
+ * QUACK again.
  */
 public final class StripeCutter {
   /** The binary logarithm of the number of entries in a block. */

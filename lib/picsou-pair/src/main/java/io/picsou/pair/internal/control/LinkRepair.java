@@ -35,6 +35,9 @@ import java.util.Set;
  * offsets fit their topics, and any command may start them. Otherwise the old topics are drained,
  * and all four stay stopped until a handover to an unused generation completes.
  *
+ * <p>A handover gives the sink its new settings before the drain, which repairs a sink that the old
+ * ones have stopped. It ends with a paced snapshot, so that the new topics contain all keys.
+ *
  * @param timeout the longest time to wait without progress
  */
 record LinkRepair(

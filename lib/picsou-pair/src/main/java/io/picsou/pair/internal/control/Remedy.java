@@ -43,7 +43,16 @@ enum Remedy {
   }
 
   /**
-   * Decides as the table in docs/design/architecture.md does.
+   * Chooses the remedy.
+   *
+   * <ul>
+   *   <li>A blocked sink is refused, because other topics would not help.
+   *   <li>A planned change is refused unless it leaves the standby complete.
+   *   <li>After a loss, the topics are kept if they may have the only copy of an entry, or if the
+   *       sink could not read them. Those entries can still keep the standby complete.
+   *   <li>With fixed offsets, a handover would stop halfway.
+   *   <li>A network partition looks like a loss, and must not cost new topics in each run.
+   * </ul>
    *
    * @param canReplay whether the primary can supply every entry after the checkpoint again.
    *     Otherwise the old topics may have the only copy
