@@ -5,7 +5,13 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
-/** Brings a log file into a state in which it can be appended to. */
+/**
+ * Brings a log file into a state in which it can be appended to.
+ *
+ * <p>A power failure can look like corruption, if the disk wrote later pages and lost earlier ones.
+ * A disk fault in the last record looks like a torn tail. The next append reveals it, because the
+ * writer rejects an entry after a gap.
+ */
 final class LogRecovery {
   private LogRecovery() {}
 

@@ -12,6 +12,10 @@ import org.apache.kafka.common.config.ConfigException;
 /**
  * The connection settings for one of the two clusters of a mirror. Immutable.
  *
+ * <p>Through etcd's gRPC proxy, a user who may read only a prefix gets no progress notifications,
+ * and cannot detect a missing revision. The proxy can leave one out if several other clients watch
+ * exactly that prefix, and one of them is more than 1,000 revisions behind.
+ *
  * @param settings connection settings of {@link EtcdConfig}
  * @param names maps settings to the names that the user knows, such as command-line flags. Error
  *     messages use them.

@@ -22,6 +22,9 @@ import java.util.function.Predicate;
 /**
  * Checks that a primary continues the history that a sink has applied to its standby. Unlike the
  * sink, it needs no further entry for that. It changes nothing.
+ *
+ * <p>If the digests are inconclusive, a start or a planned switch compares the keys instead. After
+ * a compaction, that cannot distinguish a lost key from one that the primary has deleted since.
  */
 public record StandbyHistory(Site primary, Site standby, Operator operator) {
   private static final Duration REPLAY_TIMEOUT = Duration.ofSeconds(5);

@@ -22,6 +22,11 @@ import java.util.Locale;
  * attached every recorded lease. Normally a {@link WriteAudit} proves that. Otherwise it reads the
  * keys, and compares them with a stored {@link Manifest}, because the revision of the fence may be
  * compacted before an interrupted promotion is repeated. Not thread-safe.
+ *
+ * <p>A repeated promotion knows less. If leased keys stay expired, it checks only the number of the
+ * others. If the fence is compacted or a leased key has expired, it cannot explain every change of
+ * a bumped standby. It then fails for harmless ones too, such as a write that kept a key's value,
+ * or the deletion of a foreign key that the sink had not recorded.
  */
 final class Verification {
   private static final String RECORDING = "recording the checksums of the keys";

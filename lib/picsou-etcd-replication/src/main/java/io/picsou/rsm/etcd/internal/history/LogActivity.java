@@ -7,6 +7,9 @@ import java.time.Duration;
  * Distinguishes a log that changes from one that only has {@link Heartbeats}. A backlog of
  * heartbeats counts as activity, because changes may follow it. One thread adds frames, but any
  * thread may read the result.
+ *
+ * <p>The receiver of a link recognizes heartbeats only by their form. It can take an entry of
+ * another log for one, until it has sampled an entry that etcd cannot produce.
  */
 public final class LogActivity {
   private static final long WINDOW_NANOS = Duration.ofSeconds(1).toNanos();

@@ -14,6 +14,9 @@ import java.util.Map;
  * name=value} fields, and is never replicated. docs/reference/stored-keys.md describes the fields.
  * Immutable.
  *
+ * <p>Whether a copy is complete is not recorded here, because that must change in the same
+ * transaction as the data.
+ *
  * @param pair a random ID that a primary shares with its standbys
  * @param id a random ID of this cluster. Unlike etcd's cluster ID, it survives a restore from
  *     backup

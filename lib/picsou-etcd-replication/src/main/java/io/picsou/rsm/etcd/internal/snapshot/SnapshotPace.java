@@ -9,6 +9,9 @@ import java.time.Duration;
  * <p>Keys that clients create ahead of the snapshot come on top of that rate, or a queue with
  * ascending keys could outrun it. They are credited when they are created, because sending them
  * free of charge later would cause a burst. Not thread-safe.
+ *
+ * <p>A sink recognizes full speed by a chunk with several keys that exceeds the size of a paced
+ * one. If nearly all values are larger than that, it takes every snapshot for a paced one.
  */
 final class SnapshotPace {
 

@@ -24,6 +24,10 @@ import java.util.function.Supplier;
  *
  * <p>One thread calls {@link #prepare} and {@link #stamp} for each revision. Any thread may call
  * {@link #position} and {@link #close}.
+ *
+ * <p>If the revisions since the last anchor are compacted, the replica needs a snapshot. With
+ * {@code etcd.on.compaction=fail}, it begins a new digest instead, which the sink accepts
+ * unchecked.
  */
 public final class HistoryProver implements AutoCloseable {
   private static final Duration REPLAY_SLICE = Duration.ofMillis(500);

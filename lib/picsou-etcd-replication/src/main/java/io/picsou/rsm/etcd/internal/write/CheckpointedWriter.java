@@ -46,6 +46,9 @@ import java.util.Set;
  * <p>The revisions of a cluster are contiguous. The revision in each response thus shows whether
  * another client has written in the meantime, and only then does the writer have to find out what
  * was written. Not thread-safe.
+ *
+ * <p>With several transactions in flight, a key that two of them write could not be protected
+ * against a foreign write, and etcd might apply them out of order.
  */
 public final class CheckpointedWriter implements AutoCloseable {
   /** A transaction deletes stale lease records only as long as it stays below this size. */
