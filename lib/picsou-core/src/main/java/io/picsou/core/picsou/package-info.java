@@ -1,5 +1,5 @@
 /**
- * The Picsou protocol, which docs/protocol.md specifies. Start with {@code PicsouSender} and {@code
+ * The Picsou protocol, which docs/protocol.md describes. Start with {@code PicsouSender} and {@code
  * PicsouReceiver}. They handle the messages, and delegate each decision to a smaller class.
  *
  * <p>A sender appends the log to a {@code SentLog}, and the package {@code multipath} sends and
