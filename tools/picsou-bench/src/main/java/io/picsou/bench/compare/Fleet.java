@@ -8,6 +8,7 @@ import io.picsou.bench.replica.ReplicaReport;
 import io.picsou.bench.replica.RolePlan;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -27,6 +28,10 @@ final class Fleet implements AutoCloseable {
   /** The name under which a process that hosts replicas of both clusters is reported. */
   private static final String BOTH = "all";
 
+  private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(5);
+  private static final long POLL_MILLIS = 100;
+
+  private static final TypeReference<Boolean> CONNECTED = new TypeReference<>() {};
   private static final TypeReference<ReplicaHost.Done> DONE = new TypeReference<>() {};
   private static final TypeReference<HostSample> SAMPLE = new TypeReference<>() {};
   private static final TypeReference<List<ReplicaReport>> REPORTS = new TypeReference<>() {};
@@ -37,7 +42,7 @@ final class Fleet implements AutoCloseable {
   private Fleet() {}
 
   /**
-   * Starts the processes, and waits until they have opened their replicas.
+   * Starts the processes, and waits until their replicas are connected.
    *
    * @param main the main class of the {@code picsou} command
    */
@@ -56,10 +61,29 @@ final class Fleet implements AutoCloseable {
         fleet.add(host, hosting.each() ? first.cluster() : BOTH, group);
       }
       fleet.awaitDone();
+      fleet.awaitConnections();
       return fleet;
     } catch (IOException | InterruptedException | RuntimeException e) {
       fleet.close();
       throw e;
+    }
+  }
+
+  /** Entries for an unconnected receiver are dropped, and a baseline needs long to resend them. */
+  private void awaitConnections() throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + CONNECT_TIMEOUT.toNanos();
+    for (HostProcess host : hosts.keySet()) {
+      host.send("connected");
+      while (!host.answer(CONNECTED)) {
+        if (System.nanoTime() - deadline > 0) {
+          throw new IOException(
+              "the senders did not reach all receivers within "
+                  + CONNECT_TIMEOUT.toSeconds()
+                  + " s");
+        }
+        Thread.sleep(POLL_MILLIS);
+        host.send("connected");
+      }
     }
   }
 

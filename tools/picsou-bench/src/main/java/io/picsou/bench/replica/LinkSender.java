@@ -19,10 +19,12 @@ final class LinkSender implements Replica {
   private static final int RUN_BYTES = 256 << 10;
 
   private final SenderEndpoint endpoint;
+  private final int receivers;
   private final PacedSource source;
   private final WorkerThread feeder;
 
-  private LinkSender(RolePlan plan, SenderEndpoint endpoint) {
+  private LinkSender(RolePlan plan, SenderEndpoint endpoint, int receivers) {
+    this.receivers = receivers;
     this.endpoint = endpoint;
     this.source = new PacedSource(plan);
     this.feeder = new WorkerThread("feeder of " + plan.name(), this::feed);
@@ -36,7 +38,15 @@ final class LinkSender implements Replica {
               config.link(), config.replica(), config.options(), new SilentProtocol.Sender()));
     }
     return new LinkSender(
-        plan, SenderEndpoint.open(config.link(), config.replica(), config.options(), 0));
+        plan,
+        SenderEndpoint.open(config.link(), config.replica(), config.options(), 0),
+        config.link().receiving().size());
+  }
+
+  @Override
+  public boolean isConnected() {
+    requireHealthy(endpoint.failure());
+    return endpoint.network().connections() >= receivers;
   }
 
   @Override

@@ -14,6 +14,11 @@ public interface Replica extends AutoCloseable {
    */
   void start(long originNanos);
 
+  /** Returns false while a sender has not reached all receivers. */
+  default boolean isConnected() {
+    return true;
+  }
+
   /**
    * Returns the current progress.
    *

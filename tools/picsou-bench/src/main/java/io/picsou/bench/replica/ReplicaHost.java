@@ -17,6 +17,7 @@ import java.util.List;
  *
  * <pre>
  *   open PLAN       opens the replicas of a HostPlan in JSON
+ *   connected       responds with whether all senders have reached their receivers
  *   start NANOS     starts the replicas; the run began at NANOS
  *   sample          responds with the progress of all replicas, as a HostSample
  *   pause           makes the senders stop reading
@@ -112,6 +113,7 @@ public final class ReplicaHost {
     }
     String[] words = command.split(" ");
     return switch (words[0]) {
+      case "connected" -> replicas.stream().allMatch(Replica::isConnected);
       case "sample" -> sample();
       case "report" -> replicas.stream().map(Replica::report).toList();
       case "start" -> {
