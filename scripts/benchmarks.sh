@@ -60,7 +60,8 @@ worker_loss+=' --give-up 20 --java=-XX:+UseSerialGC --java=-XX:TieredStopAtLevel
 long_line='connect --bytes 10000 --line-mbit 200 --rtt-ms 60 --seconds 8 --rounds 3'
 durable='compare --rounds 3 --no-ceiling --acks durable'
 plain_kafka="$durable --strategies PICSOU,KAFKA --bytes 10000 --set topic.retention.bytes=536870912"
-nic="$durable --bytes 10000 --nic-mbit 40 --warmup 1 --seconds 10"
+# Entries pile up until a crash is detected. The warm-up must outlast their delivery, which would inflate the throughput.
+nic="$durable --bytes 10000 --nic-mbit 40 --warmup 4 --seconds 20"
 # With hundreds of busy threads, the optimizing compiler would need minutes. Large entries are mostly copied, and gain little from it.
 sizes="$durable --strategies PICSOU,ATA,OST --bytes 1000000 --warmup 1.5 --seconds 10"
 sizes+=' --java=-XX:+UseParallelGC --java=-XX:NewRatio=1 --java=-XX:+UseTransparentHugePages --java=-XX:TieredStopAtLevel=1'

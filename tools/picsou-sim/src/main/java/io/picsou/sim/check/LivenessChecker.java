@@ -21,7 +21,7 @@ public final class LivenessChecker extends Checker {
 
   /**
    * The time that is allowed in addition to resends. It covers several backfill rounds of three
-   * seconds each, and fetch timeouts of half a second (docs/protocol.md, section 7).
+   * seconds each, and fetch timeouts of half a second.
    */
   private static final long BASE_NANOS = 120_000_000_000L;
 
