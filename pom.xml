@@ -110,12 +110,11 @@
     <!-- A build runs the fast tests, unless its command line selects others. See the profiles. -->
     <excludedGroups>slow</excludedGroups>
     <test.forks>2</test.forks>
-    <!-- scripts/run-tests.sh tests three groups of modules separately. A module is a library unless it overrides skipTests. -->
+    <!-- scripts/run-tests.sh can test three groups of modules separately. A module is a library unless it overrides skipTests. -->
     <skip.libraries>false</skip.libraries>
     <skip.tools>false</skip.tools>
     <skip.system>false</skip.system>
     <skipTests>${skip.libraries}</skipTests>
-    <maven.resources.skip>false</maven.resources.skip>
     <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
 
     <!-- Options of test JVMs; modules may add to them. Most tests end before the optimizing JIT compiler pays off. -->
@@ -485,10 +484,6 @@
         <plugin>
           <artifactId>maven-resources-plugin</artifactId>
           <version>3.3.1</version>
-          <configuration>
-            <!-- By default, the property does not cover test resources. -->
-            <skip>${maven.resources.skip}</skip>
-          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
