@@ -94,6 +94,7 @@
     <debezium.version>3.4.3.Final</debezium.version>
     <iceberg.version>1.10.1</iceberg.version>
     <archunit.version>1.4.1</archunit.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <bytebuddy.version>1.17.7</bytebuddy.version>
     <testcontainers.version>2.0.5</testcontainers.version>
     <!-- picsou-testcontainers is also tested with this version. -->

@@ -100,6 +100,12 @@
       <artifactId>archunit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.github.siom79.japicmp</groupId>
+      <artifactId>japicmp</artifactId>
+      <version>${japicmp.version}</version>
+      <scope>test</scope>
+    </dependency>
     <!-- For the fixture SlowDisk. -->
     <dependency>
       <groupId>net.java.dev.jna</groupId>

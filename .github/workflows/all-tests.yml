@@ -30,7 +30,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          # The upgrade test builds the previous release from the history.
+          # The API check and the upgrade tests build the previous release from the history.
           fetch-depth: 0
           persist-credentials: false
       - uses: actions/setup-java@v5

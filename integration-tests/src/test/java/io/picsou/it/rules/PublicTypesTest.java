@@ -1,39 +1,48 @@
 package io.picsou.it.rules;
 
+import static com.tngtech.archunit.core.domain.JavaModifier.PROTECTED;
+import static com.tngtech.archunit.core.domain.JavaModifier.PUBLIC;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaMember;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.MatchResult;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 
-/** Checks that the signatures of promised types mention no type that a release may change. */
+/** Checks that the promised types are guarded, and mention no type that a release may change. */
 class PublicTypesTest {
-  private static final Pattern TYPE = Pattern.compile("io\\.picsou[\\w.$]*\\w");
-
   @Test
   void listedTypesMentionOnlyListedTypes() throws Exception {
     Set<Class<?>> listed = PromisedTypes.all();
-    Set<String> names = listed.stream().map(Class::getName).collect(Collectors.toSet());
-    List<String> signatures =
-        listed.stream().flatMap(type -> ApiSignatures.declared(type).stream()).toList();
+    List<String> names = listed.stream().map(Class::getName).toList();
 
     assertThat(names).contains("io.picsou.rsm.EntryApplier", "io.picsou.testcontainers.EtcdLink");
-    assertThat(signatures)
+    assertThat(new ClassFileImporter().importClasses(listed))
+        .flatMap(JavaClass::getMembers)
         .filteredOn(
-            line -> !TYPE.matcher(line).results().map(MatchResult::group).allMatch(names::contains))
+            member -> !Collections.disjoint(member.getModifiers(), Set.of(PUBLIC, PROTECTED)))
+        .filteredOn(member -> !names.containsAll(ownTypesIn(member)))
         .as("signatures with a type that docs/java-api.md does not list")
         .isEmpty();
   }
 
   @Test
-  void recordedSignaturesMentionNoInternalType() throws Exception {
+  void listedTypesAreRecorded() throws Exception {
     assertThat(Files.readAllLines(Path.of("public-api.txt")))
-        .filteredOn(line -> line.contains(".internal."))
-        .isEmpty();
+        .as("the types in public-api.txt")
+        .containsAll(PromisedTypes.all().stream().map(Class::getName).toList())
+        .noneMatch(type -> type.contains(".internal."));
+  }
+
+  private static List<String> ownTypesIn(JavaMember member) {
+    return member.getAllInvolvedRawTypes().stream()
+        .map(JavaClass::getName)
+        .filter(name -> name.startsWith("io.picsou."))
+        .toList();
   }
 }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Assumptions;
 
 /**
@@ -23,16 +24,18 @@ import org.junit.jupiter.api.Assumptions;
  * history once, and then kept in the user's cache. {@code -Dpicsou.previous=FOLDER} names a built
  * checkout to use instead.
  *
- * @param directory holds the two plugin archives, and the jars of the command in {@code lib}
+ * @param directory holds the two plugin archives, the Testcontainers library, and the jars of the
+ *     command in {@code lib}
  */
 record PreviousRelease(Path directory) {
-  /** Release 1.4.0. */
-  private static final String COMMIT = "8562bc4104c949908eec881176fc3720640ea5a4";
+  /** Release 1.5.0. */
+  private static final String COMMIT = "c823fe27f77ac65acc4e8989d2df70cb71327cbf";
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final List<String> PLUGINS =
       List.of("picsou-connect-source", "picsou-connect-sink");
   private static final String COMMAND = "tools/picsou-cli";
+  private static final String TESTCONTAINERS = "tools/picsou-testcontainers";
 
   /** A first build also downloads its dependencies. */
   private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(15);
@@ -73,6 +76,13 @@ record PreviousRelease(Path directory) {
     return PicsouProcess.startFrom(classPath, workingDirectory, arguments);
   }
 
+  /** Returns the paths of all jars, including those of third parties. */
+  List<String> jars() throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files.map(Path::toString).filter(file -> file.endsWith(".jar")).toList();
+    }
+  }
+
   /** Returns the directory that scripts/lib.sh calls PICSOU_CACHE. */
   private static Path cache() {
     String all = System.getenv().getOrDefault("XDG_CACHE_HOME", home() + "/.cache");
@@ -87,17 +97,19 @@ record PreviousRelease(Path directory) {
     Path log = work.resolve("build.log");
     if (run(ROOT, log, List.of("git", "cat-file", "-e", COMMIT)) != 0) {
       String reason =
-          "THE UPGRADE IS NOT TESTED, because this clone lacks the commit %s. Run 'git fetch --unshallow', or set -Dpicsou.previous to a built checkout of it."
+          "COMPATIBILITY WITH THE PREVIOUS RELEASE IS NOT TESTED, because this clone lacks the commit %s. Run 'git fetch --unshallow', or set -Dpicsou.previous to a built checkout of it."
               .formatted(COMMIT);
       System.err.printf("%n[WARNING] %s%n%n", reason);
       Assumptions.abort(reason);
     }
     Path archive = work.resolve("sources.zip");
     Path sources = work.resolve("sources");
-    mustRun(ROOT, log, List.of("git", "archive", "--output=" + archive, COMMIT));
+    // Compiling the tests would take as long as the rest of the build.
+    mustRun(ROOT, log, List.of("git", "archive", "--output=" + archive, COMMIT, ":!*/src/test/*"));
     TestFiles.unpack(archive, sources);
     List<String> maven = new ArrayList<>(List.of("mvn", "-B", "-ntp", "package"));
-    maven.addAll(List.of("-DskipTests", "--also-make", "--projects", COMMAND));
+    maven.addAll(
+        List.of("-DskipTests", "--also-make", "--projects", COMMAND + "," + TESTCONTAINERS));
     mustRun(sources, log, maven);
     return sources;
   }
@@ -109,6 +121,9 @@ record PreviousRelease(Path directory) {
       Path archive = TestFiles.only(checkout.resolve(plugin).resolve("target"), "*-plugin.zip");
       Files.copy(archive, release.resolve(plugin + ".zip"));
     }
+    Files.copy(
+        TestFiles.only(checkout.resolve(TESTCONTAINERS).resolve("target"), "*[0-9].jar"),
+        release.resolve("picsou-testcontainers.jar"));
     Path command = checkout.resolve(COMMAND);
     Files.copy(
         TestFiles.only(command.resolve("target"), "*[0-9].jar"), lib.resolve("picsou-cli.jar"));
