@@ -18,6 +18,7 @@
   </licenses>
 
   <modules>
+    <module>lib/picsou-bom</module>
     <module>lib/picsou-common</module>
     <module>lib/picsou-testkit</module>
     <module>lib/picsou-core</module>
@@ -590,19 +591,20 @@
         <artifactId>maven-compiler-plugin</artifactId>
       </plugin>
       <plugin>
-        <!-- An installed POM must contain the version itself, instead of the property. -->
+        <!-- An installed or released POM must contain the version itself, instead of the property. -->
         <groupId>org.codehaus.mojo</groupId>
         <artifactId>flatten-maven-plugin</artifactId>
         <executions>
           <execution>
             <id>installed-pom</id>
-            <phase>verify</phase>
+            <phase>package</phase>
             <goals>
               <goal>flatten</goal>
             </goals>
             <configuration>
               <flattenMode>resolveCiFriendliesOnly</flattenMode>
               <updatePomFile>true</updatePomFile>
+              <flattenedPomFilename>${project.build.finalName}.pom</flattenedPomFilename>
               <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </execution>

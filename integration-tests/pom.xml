@@ -58,6 +58,14 @@
       <type>test-jar</type>
       <scope>test</scope>
     </dependency>
+    <!-- The tests of the release files need it to be built. -->
+    <dependency>
+      <groupId>io.picsou</groupId>
+      <artifactId>picsou-bom</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+    </dependency>
     <!-- These two only determine the build order. Their jars run in separate processes. -->
     <dependency>
       <groupId>io.picsou</groupId>

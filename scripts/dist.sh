@@ -54,7 +54,7 @@ for module in picsou-connect-source picsou-connect-sink; do
   collect_sbom "$module" "$module-$version"
 done
 cp "tools/picsou-testcontainers/target/picsou-testcontainers-$version".{jar,pom} "$dist/"
-scripts/maven-repository.sh "$dist/maven-repository"
+scripts/maven-repository.sh "$dist/maven-repository" "$version"
 pack maven-repository "maven-repository-$version"
 pack "$name" "$name"
 rm -r "${dist:?}/$name"

@@ -82,7 +82,6 @@
             <phase>process-resources</phase>
             <configuration>
               <flattenMode>oss</flattenMode>
-              <flattenedPomFilename>${project.build.finalName}.pom</flattenedPomFilename>
             </configuration>
           </execution>
         </executions>

@@ -111,6 +111,19 @@ class DistIT {
   }
 
   @Test
+  void theBomListsEveryPublishedArtifactAndInheritsNothing() throws IOException {
+    Path group = ROOT.resolve("build/dist/maven-repository/io/picsou");
+    Path bom = TestFiles.only(TestFiles.only(group.resolve("picsou-bom"), "*"), "*.pom");
+    List<String> artifacts =
+        Stream.of(group.toFile().list())
+            .filter(name -> !name.equals("picsou"))
+            .map(name -> "<artifactId>" + name + "</artifactId>")
+            .toList();
+
+    assertThat(bom).content().contains(artifacts).doesNotContain("<parent>", "${", "junit");
+  }
+
+  @Test
   void theSameBuildGivesTheSameChecksums() throws Exception {
     String script = ROOT.resolve("scripts/dist.sh").toString();
 

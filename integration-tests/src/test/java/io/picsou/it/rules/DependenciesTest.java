@@ -131,7 +131,7 @@ class DependenciesTest {
   void modulesOutsideToolsUseToolsOnlyInTests() throws XPathExpressionException {
     List<String> modules = inPom(".", "/*/*[name()='modules']/*");
     String dependencies =
-        "//*[name()='dependency'][not(*[name()='scope']='test')]/*[name()='artifactId']";
+        "/*/*/*[name()='dependency'][not(*[name()='scope']='test')]/*[name()='artifactId']";
     assertThat(modules).contains("tools/picsou-cli");
     assertThat(inPom("tools/picsou-bench", dependencies)).contains("picsou-cli");
 
