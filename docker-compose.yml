@@ -12,11 +12,10 @@
 # three where these cannot be pulled.
 
 x-etcd: &etcd
-  image: ${ETCD_IMAGE:-quay.io/coreos/etcd:v3.5.16}
+  image: ${ETCD_IMAGE:-quay.io/coreos/etcd:v3.6.17}
   command: [/usr/local/bin/etcd]
 
 x-etcd-settings: &etcd-settings
-  ETCDCTL_API: "3"
   ETCD_DATA_DIR: /tmp/etcd
   ETCD_AUTO_COMPACTION_RETENTION: 1h
   ETCD_LISTEN_CLIENT_URLS: http://0.0.0.0:2379
@@ -33,7 +32,7 @@ x-b: &b
   ETCD_INITIAL_CLUSTER: b0=http://b0:2380,b1=http://b1:2380,b2=http://b2:2380
 
 x-kafka: &kafka
-  image: ${KAFKA_IMAGE:-apache/kafka:3.7.0}
+  image: ${KAFKA_IMAGE:-apache/kafka:4.4.0}
   environment:
     KAFKA_HEAP_OPTS: -Xmx512m ${PICSOU_JAVA_OPTIONS:-}
   volumes:

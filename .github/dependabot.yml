@@ -16,6 +16,10 @@ updates:
       - dependency-name: "org.scala-lang:*"
       - dependency-name: "net.jqwik:*"
       - dependency-name: "com.google.errorprone:error_prone_core"
+  - package-ecosystem: docker-compose
+    directory: /
+    schedule:
+      interval: monthly
   - package-ecosystem: github-actions
     directory: /
     schedule:

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Builds picsou-local/etcd, kafka and prometheus from Debian packages and Maven jars, for machines that cannot pull the
 # public images. An image that was built from the same inputs stays as it is. Needs root for debootstrap, and an engine
-# (scripts/start-engine.sh).
+# (scripts/start-engine.sh). They have Debian's etcd and the oldest supported Kafka. --current adds etcd:current and kafka:current.
 set -euo pipefail
 unset CDPATH
 cd "$(dirname "$0")/.."
@@ -11,7 +11,6 @@ DOCKER_HOST="$(scripts/start-engine.sh)"
 export DOCKER_HOST DOCKER_BUILDKIT=0
 label=io.picsou.inputs
 packages=ca-certificates,default-jre-headless,etcd-client,etcd-server
-libs=integration-tests/kafka-dist/target/libs
 
 exec 8>"$PICSOU_CACHE/images.lock"
 flock -w 600 8 || die "another build has been making the images for 10 minutes"
@@ -54,18 +53,37 @@ build_image() {
     { cat "$work/build.log" >&2; die "docker build of picsou-local/$1 failed"; }
 }
 
+# build_kafka NAME MODULE
+build_kafka() {
+  local libs=integration-tests/$2/target/libs inputs
+  [ -d "$libs" ] || mvn -B -q -pl "integration-tests/$2" package </dev/null
+  inputs="$({ echo "$base_inputs"; cat packaging/images/kafka/Dockerfile packaging/images/kafka/bin/*; ls "$libs"; } | digest)"
+  if up_to_date "picsou-local/$1" "$inputs"; then return; fi
+  mkdir "$work/$2"
+  cp -r packaging/images/kafka/. "$libs" "$work/$2"
+  build_image "$1" "$inputs" "$work/$2"
+}
+
+build_current_etcd() {
+  local programs inputs
+  programs="$(scripts/install-newer-etcd.sh)"
+  inputs="$({ echo "$base_inputs"; cat packaging/images/etcd-current/Dockerfile; "$programs/etcd" --version; } | digest)"
+  if up_to_date picsou-local/etcd:current "$inputs"; then return; fi
+  mkdir "$work/etcd"
+  cp packaging/images/etcd-current/Dockerfile "$programs"/{etcd,etcdctl,etcdutl} "$work/etcd"
+  build_image etcd:current "$inputs" "$work/etcd"
+}
+
 base_inputs="$(echo "$packages" | digest)"
 up_to_date picsou-local/base "$base_inputs" || build_base "$base_inputs"
 
 etcd_inputs="$({ echo "$base_inputs"; cat packaging/images/etcd/Dockerfile; } | digest)"
 up_to_date picsou-local/etcd "$etcd_inputs" || build_image etcd "$etcd_inputs" packaging/images/etcd
 
-[ -d "$libs" ] || mvn -B -q -pl integration-tests/kafka-dist package </dev/null
-kafka_inputs="$({ echo "$base_inputs"; cat packaging/images/kafka/Dockerfile packaging/images/kafka/bin/*; ls "$libs"; } | digest)"
-if ! up_to_date picsou-local/kafka "$kafka_inputs"; then
-  mkdir "$work/kafka"
-  cp -r packaging/images/kafka/. "$libs" "$work/kafka"
-  build_image kafka "$kafka_inputs" "$work/kafka"
+build_kafka kafka kafka-dist
+if [ "${1:-}" = --current ]; then
+  build_kafka kafka:current kafka-newest
+  build_current_etcd
 fi
 
 prometheus_inputs="$({ echo "$base_inputs"; cat packaging/images/prometheus/Dockerfile; } | digest)"

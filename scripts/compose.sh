@@ -29,7 +29,16 @@ registered() {
   [[ "$(registration)" == exited* ]]
 }
 
+# The local images of with-containers.sh have the oldest supported versions, but docker-compose.yml names current ones.
+use_current_images() {
+  if [[ "${ETCD_IMAGE:-}" == picsou-local/etcd && "${KAFKA_IMAGE:-}" == picsou-local/kafka ]]; then
+    scripts/build-images.sh --current
+    export ETCD_IMAGE=picsou-local/etcd:current KAFKA_IMAGE=picsou-local/kafka:current
+  fi
+}
+
 up() {
+  use_current_images
   scripts/unpack-plugins.sh
   compose up -d
   within "$register_seconds" registered || { compose logs --tail 30; die "the connectors were not registered within $register_seconds s"; }

@@ -20,6 +20,8 @@ install_for_test() {
     require javac mvn etcd etcdctl
   fi
   scripts/install-etcd.sh >/dev/null
+  # From etcd 3.6 on, only etcdutl restores a snapshot.
+  if command -v etcd >/dev/null && [[ "$(etcd --version)" != "etcd Version: 3."[45].* ]]; then require etcdutl; fi
 }
 
 install_for_test_all() {

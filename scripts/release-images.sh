@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds two images from build/dist: picsou, which has the command, and picsou-connect, which has Kafka Connect with the plugins.
-# JAVA_BASE and CONNECT_BASE name other public images to build on, such as CONNECT_BASE=apache/kafka:3.7.0.
+# JAVA_BASE and CONNECT_BASE name other public images to build on, such as CONNECT_BASE=apache/kafka:4.4.0.
 set -euo pipefail
 unset CDPATH
 cd "$(dirname "$0")/.."

@@ -1,15 +1,12 @@
 #!/usr/bin/env bash
-# with-containers.sh COMMAND... runs a command in the current directory, with a container engine at DOCKER_HOST. It sets
-# ETCD_IMAGE, KAFKA_IMAGE and PROMETHEUS_IMAGE to images that exist: those that the user named, or else the public ones,
-# or else ones that it builds locally.
+# with-containers.sh COMMAND... runs a command in the current directory, with a container engine at DOCKER_HOST.
+# Where public images cannot be pulled, it builds local ones, and names them in ETCD_IMAGE, KAFKA_IMAGE and PROMETHEUS_IMAGE.
+# It keeps the images that the user has named there.
 set -euo pipefail
 unset CDPATH
 caller="$PWD"
 cd "$(dirname "$0")/.."
 . scripts/lib.sh
-
-public_etcd=quay.io/coreos/etcd:v3.5.16
-public_kafka=apache/kafka:3.7.0
 
 DOCKER_HOST="$(scripts/start-engine.sh)"
 export DOCKER_HOST
@@ -18,14 +15,15 @@ present() {
   docker image inspect "$1" >/dev/null 2>&1
 }
 
+# obtain VARIABLE pulls the image that docker-compose.yml has as the default of that variable.
 obtain() {
-  present "$1" || timeout "${PICSOU_PULL_SECONDS:-300}" docker pull --quiet "$1" >/dev/null 2>&1
+  local image
+  image=$(sed -n "s/.*{$1:-\(.*\)}/\1/p" docker-compose.yml)
+  present "$image" || timeout "${PICSOU_PULL_SECONDS:-300}" docker pull --quiet "$image" >/dev/null 2>&1
 }
 
 if [ -z "${ETCD_IMAGE:-}" ] || [ -z "${KAFKA_IMAGE:-}" ]; then
-  if ! present picsou-local/kafka && obtain "$public_etcd" && obtain "$public_kafka"; then
-    export ETCD_IMAGE="${ETCD_IMAGE:-$public_etcd}" KAFKA_IMAGE="${KAFKA_IMAGE:-$public_kafka}"
-  else
+  if present picsou-local/kafka || ! obtain ETCD_IMAGE || ! obtain KAFKA_IMAGE; then
     present picsou-local/kafka || say "the public images cannot be pulled; building local ones"
     scripts/build-images.sh
     export ETCD_IMAGE="${ETCD_IMAGE:-picsou-local/etcd}" KAFKA_IMAGE="${KAFKA_IMAGE:-picsou-local/kafka}"

@@ -55,7 +55,7 @@
         <executions>
           <execution>
             <id>worker-and-broker</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
@@ -69,7 +69,7 @@
           </execution>
           <execution>
             <id>example-plugin</id>
-            <phase>package</phase>
+            <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>

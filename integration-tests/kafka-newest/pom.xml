@@ -11,8 +11,8 @@
   </parent>
   <artifactId>kafka-newest</artifactId>
   <packaging>pom</packaging>
-  <description>The jars of a broker and a Connect worker of the newest Kafka in target/libs, for tests that run the plugins
-    in it, Debezium's transformations, and the agent that shows its JMX to Prometheus.
+  <description>The jars of a broker and a Connect worker of the newest Kafka in target/libs, for the etcd demo and
+    the tests, Debezium's transformations, and the agent that shows its JMX to Prometheus.
     On no module's class path.</description>
 
   <properties>
@@ -48,7 +48,8 @@
         <executions>
           <execution>
             <id>worker</id>
-            <phase>package</phase>
+            <!-- The launcher stops at this phase, because it needs none of the downloads below. -->
+            <phase>prepare-package</phase>
             <goals>
               <goal>copy-dependencies</goal>
             </goals>
