@@ -26,7 +26,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Follows docs/install.md with the files of examples/production. */
+/**
+ * Follows docs/install.md with the files of examples/production. While a client writes, it runs a
+ * switch, a bump and a switch back, and accepts no warning. It needs OpenSSL, and the newer etcd
+ * that {@code make test-production} provides.
+ */
 @Tag("slow")
 @Tag("newer-etcd")
 class ProductionSetupIT {

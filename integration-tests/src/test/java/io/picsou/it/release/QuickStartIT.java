@@ -23,7 +23,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the commands of docs/quick-start.md, with only its addresses and its directory changed. */
+/**
+ * Runs the commands of docs/quick-start.md on the oldest and the newest Kafka, with only its
+ * addresses and its directory changed. It needs curl and unzip.
+ */
 @Tag("slow")
 class QuickStartIT {
   private static final Path WORK = TestFiles.workDirectory(QuickStartIT.class);

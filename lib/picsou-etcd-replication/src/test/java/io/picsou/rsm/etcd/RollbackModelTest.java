@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Rolls back any combination of a primary's etcd, topics and offsets, amid compactions, restarts
  * and steps of the clock. Clients write few different values, so two histories often share a
- * revision.
+ * revision. {@code -Dpicsou.histories} sets the number of seeds.
  */
 @Tag("slow")
 @Tag("ci")
