@@ -32,7 +32,7 @@ record LocalBrokers(LocalKafka kafka, List<CompilerMeter> compilers) implements 
             .toList();
     LocalKafkaOptions options = LocalKafkaOptions.in(directory.resolve("kafka"));
     List<String> jvm = new ArrayList<>(options.jvm());
-    if (hosting.limits().shaped() && hosting.java().contains(Hosting.C1_ONLY)) {
+    if (hosting.java().contains(Hosting.C1_ONLY)) {
       // The brokers use the same JIT compiler as the replicas that they are compared with.
       jvm.add(Hosting.C1_ONLY);
     }
