@@ -16,6 +16,7 @@ final class Golden {
   static final String SINCE_1_3_0 = "io.picsou.it.golden.Golden#releasesSince130";
   static final String SINCE_1_4_0 = "io.picsou.it.golden.Golden#releasesSince140";
   static final String SINCE_1_5_0 = "io.picsou.it.golden.Golden#releasesSince150";
+  static final String SINCE_1_6_0 = "io.picsou.it.golden.Golden#releasesSince160";
 
   static final Path ROOT = Path.of("src", "test", "resources", "golden");
 
@@ -43,6 +44,10 @@ final class Golden {
 
   static List<Path> releasesSince150() throws IOException {
     return releasesSince140().stream().filter(release -> !release.endsWith("1.4.0")).toList();
+  }
+
+  static List<Path> releasesSince160() throws IOException {
+    return releasesSince150().stream().filter(release -> !release.endsWith("1.5.0")).toList();
   }
 
   /** Returns the files of a directory, without locks and settings. */

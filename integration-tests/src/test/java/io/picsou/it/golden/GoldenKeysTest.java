@@ -21,6 +21,7 @@ import io.picsou.rsm.etcd.internal.records.Fence;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.records.PartialEntry;
+import io.picsou.rsm.etcd.internal.records.RewriteRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
@@ -31,6 +32,7 @@ import io.picsou.rsm.etcd.internal.snapshot.RestoreGuard;
 import io.picsou.rsm.etcd.internal.timeline.Anchor;
 import io.picsou.rsm.etcd.internal.timeline.AppliedHistory;
 import io.picsou.rsm.etcd.internal.timeline.Lineage;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -316,6 +318,37 @@ class GoldenKeysTest {
         .containsExactly(
             tuple(3L, null, Samples.SESSIONS + 1L, false),
             tuple(3L, null, Samples.SESSIONS + 1L, true));
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_6_0)
+  void aWitnessMatchesTheKeyThatItWasMadeFrom(Path release) throws Exception {
+    Lineage lineage = Lineage.parse(last(values(release, "gap-a", LOG.pastTimelines())));
+    long anchor = last(lineage.timelines()).last();
+    // The class is package-private.
+    Class<?> witness = Class.forName("io.picsou.rsm.etcd.internal.timeline.Witness");
+    Method parse = witness.getDeclaredMethod("parse", String.class);
+    Object checksum =
+        ReflectionSupport.invokeMethod(
+            witness.getDeclaredMethod("checksumOf", KeyValue.class),
+            null,
+            KeyValue.newBuilder().setValue(bytes("4")).build());
+
+    assertThat(lineage.witnesses())
+        .map(each -> ReflectionSupport.invokeMethod(parse, null, each))
+        .extracting("key", "created", "modified", "checksum")
+        .containsOnly(tuple(bytes("/shop/d"), anchor + 1, anchor + 2, checksum));
+  }
+
+  @ParameterizedTest
+  @MethodSource(Golden.SINCE_1_6_0)
+  void theRecordsOfAGapAndOfARewriteAreRead(Path release) throws IOException {
+    assertThat(values(release, "gap-b", LOG.rewrite()))
+        .map(each -> KeyValue.newBuilder().setModRevision(Samples.REVISION + 1).setValue(each))
+        .map(each -> RewriteRecord.parse(each.build(), KeyIntervals.ALL))
+        .isEqualTo(Samples.REWRITES);
+    // Commands read only the mod revision of this key.
+    assertThat(values(release, "gap-b", LOG.gap())).hasSize(1);
   }
 
   /** Parses role records, and asserts that storing them again would keep all of their fields. */

@@ -19,6 +19,8 @@ import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.internal.failover.RepairStore;
 import io.picsou.rsm.etcd.internal.history.RaftPosition;
+import io.picsou.rsm.etcd.internal.records.GapRecord;
+import io.picsou.rsm.etcd.internal.records.RewriteRecord;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.transport.Wire;
@@ -86,6 +88,40 @@ public final class Recorder {
     recorder.withKeysOf("paced", Recorder::paced);
     recorder.withKeysOf("bumped", Recorder::bumped);
     recorder.failures();
+    recorder.withKeysOf("gap", Recorder::gap);
+  }
+
+  /** The witness of a write in a gap, and a standby that waits and has old keys to write again. */
+  private static void gap(Cluster a, Cluster b) throws InterruptedException {
+    Map<String, String> settings = withProof(a);
+    Samples.writeFirstRevisions(a.etcd);
+    Map<String, Object> offset;
+    try (Tasks.Source source = new Tasks.Source(new EtcdSourceTask(), settings, null)) {
+      offset = lastOffset(source.pollUntil(withHeader("picsou.lineage")));
+    }
+    a.etcd.put("/shop/d", "3");
+    a.etcd.put("/shop/d", "4");
+    a.etcd.compact(a.etcd.delete("/shop/a"));
+    try (Tasks.Source source = new Tasks.Source(new EtcdSourceTask(), settings, offset)) {
+      source.pollUntil(withHeader("picsou.lineage"));
+    }
+
+    try (LinkStandby standby = LinkStandby.connect(b.endpoint)) {
+      SinkKeys keys = standby.site().sinkKeys();
+      new GapRecord(standby.etcd(), keys).write(0);
+      for (RewriteRecord each : Samples.REWRITES) {
+        b.etcd.put(keys.rewrite().toStringUtf8(), each.encode().toStringUtf8());
+      }
+    }
+  }
+
+  private static Map<String, String> withProof(Cluster source) {
+    Map<String, String> settings = Tasks.with(Samples.LINK_LOG, "etcd.endpoints", source.endpoint);
+    settings.put("etcd.history.proof", "true");
+    settings.put("etcd.forward.applied", "true");
+    settings.put("etcd.on.restore", "fail");
+    settings.put("etcd.heartbeat.interval.ms", "1000");
+    return settings;
   }
 
   /** The entries before a link's first anchor, and what commands record in its standby. */
@@ -145,11 +181,7 @@ public final class Recorder {
 
   /** A link that proves its history, and whose source restarts, which begins another timeline. */
   private void proof(Cluster a, Cluster b) throws IOException {
-    Map<String, String> settings = Tasks.with(Samples.LINK_LOG, "etcd.endpoints", a.endpoint);
-    settings.put("etcd.history.proof", "true");
-    settings.put("etcd.forward.applied", "true");
-    settings.put("etcd.on.restore", "fail");
-    settings.put("etcd.heartbeat.interval.ms", "1000");
+    Map<String, String> settings = withProof(a);
     settings.put("etcd.snapshot.interval.ms", "3600000");
     String marker = "picsou/applied/snapshot/a";
     Predicate<StoredRecord> anchor = withHeader("picsou.lineage");

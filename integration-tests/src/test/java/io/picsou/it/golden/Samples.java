@@ -23,8 +23,10 @@ import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.internal.history.OffsetDigest;
 import io.picsou.rsm.etcd.internal.history.RaftPosition;
 import io.picsou.rsm.etcd.internal.records.DrainReport;
+import io.picsou.rsm.etcd.internal.records.RewriteRecord;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.file.FileApplier;
 import io.picsou.rsm.file.FileLogAppender;
 import io.picsou.rsm.file.LogFiles;
@@ -38,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /** The inputs from which the golden files were recorded. Add to them, but do not change them. */
 final class Samples {
@@ -77,6 +80,24 @@ final class Samples {
               new RoleRecord.Branch(812, 811, 900, /* incomplete= */ false, /* restored= */ true));
 
   static final long REVISION = 1_812;
+
+  static final List<RewriteRecord> REWRITES =
+      Stream.of(
+              RewriteRecord.State.MEASURING,
+              RewriteRecord.State.WRITING,
+              RewriteRecord.State.WAITING,
+              RewriteRecord.State.FINISHED)
+          .map(
+              state ->
+                  new RewriteRecord(
+                      KeyIntervals.ALL.digest(),
+                      REVISION,
+                      state,
+                      4_096,
+                      1_200,
+                      3,
+                      EtcdClient.bytes("/shop/b\0")))
+          .toList();
 
   /** The digest in the offset of a source that may not write to its restored cluster. */
   static final OffsetDigest RESTORED_DIGEST =
