@@ -32,9 +32,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -57,16 +58,16 @@ class UpgradeIT {
   private static final String PREVIOUS = "previous";
   private static final String CURRENT = "current";
 
-  private static PreviousRelease previous;
-
   private final UpgradeClient client = new UpgradeClient();
   private final List<ConnectProcess> workers = new ArrayList<>();
   private final List<PicsouProcess> commands = new ArrayList<>();
+  private PreviousRelease previous;
   private Path directory;
 
-  @BeforeAll
-  static void buildThePreviousRelease() throws Exception {
-    previous = PreviousRelease.get(WORK);
+  /** If this ran before all tests, their report would not show that a shallow clone skips them. */
+  @BeforeEach
+  void buildThePreviousRelease(@TempDir Path work) throws Exception {
+    previous = PreviousRelease.get(work);
   }
 
   @AfterEach
