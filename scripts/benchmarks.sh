@@ -4,7 +4,7 @@
 # and its results to docs/results/NAME.txt. Those of picsou bench also write their rounds to NAME.json. A failed measurement
 # changes no file. At the end, the charts and the table of claims are generated again.
 #
-# It needs an idle Linux machine with etcd, and root for shaped networks. The servers keep up to 12 GB on the disk of
+# It needs an idle Linux machine, and root for shaped networks. The servers keep up to 12 GB on the disk of
 # /var/tmp, or in /dev/shm if a measurement is about CPUs or links. $PICSOU_BENCH_DATA replaces both directories.
 set -euo pipefail
 unset CDPATH
@@ -44,6 +44,7 @@ measure() {
   if [ "${arguments[0]}" = pair ]; then
     measure_pair "${arguments[@]:1}"
   else
+    [[ "${commands[$1]}" != *etcd* ]] || scripts/install-etcd.sh >/dev/null || return
     printf './picsou bench %s\n%s; data on %s\n\n' "${commands[$1]}" "$version" "$file_system"
     ./picsou bench "${arguments[@]}" --data "$data" --out "$work/$1.json"
   fi
@@ -62,6 +63,9 @@ durable='compare --rounds 3 --no-ceiling --acks durable'
 plain_kafka="$durable --strategies PICSOU,KAFKA --bytes 10000 --set topic.retention.bytes=536870912"
 # Entries pile up until a crash is detected. The warm-up must outlast their delivery, which would inflate the throughput.
 nic="$durable --bytes 10000 --nic-mbit 40 --warmup 4 --seconds 20"
+# These NICs are 375 times slower than the paper's, so all systems get a sixteenth of the default windows.
+small_windows="$durable --bytes 10000 --nic-mbit 40 --warmup 3 --seconds 15"
+small_windows+=' --set picsou.send.window.bytes=2097152 --set picsou.flow.window.bytes=131072'
 # With hundreds of busy threads, the optimizing compiler would need minutes. Large entries are mostly copied, and gain little from it.
 sizes="$durable --strategies PICSOU,ATA,OST --bytes 1000000 --warmup 1.5 --seconds 10"
 sizes+=' --java=-XX:+UseParallelGC --java=-XX:NewRatio=1 --java=-XX:+UseTransparentHugePages --java=-XX:TieredStopAtLevel=1'
@@ -69,12 +73,15 @@ regions="$durable --source etcd --replicas 3 --bytes 10000 --load 35 --pair-mbit
 
 directory=/var/tmp
 define kafka-durable "$plain_kafka --warmup 10 --seconds 20"
-define kafka-latency "$plain_kafka --load 500 --warmup 5 --seconds 10"
+# The brokers' optimizing compilers would keep two CPUs busy for minutes, and thereby determine the latency.
+define kafka-latency "$plain_kafka --load 100 --warmup 4 --seconds 10 --java=-XX:+UseParallelGC --java=-XX:TieredStopAtLevel=1"
 define recovery 'pair recovery -Dpicsou.keys=100000'
-define claim-crash "$nic --strategies PICSOU,ATA,LL,OTU --crash"
+define claim-crash "$small_windows --strategies PICSOU,ATA,LL,OTU --crash"
+define claim-defaults-crash "$nic --strategies PICSOU,ATA,LL,OTU --crash"
+define claim-defaults-ack-inf "$nic --strategies PICSOU,ATA --byzantine ack-inf"
 define claim-regions "$regions --strategies PICSOU,OST,ATA,LL,OTU"
 for behavior in ack-inf ack-zero ack-delay; do
-  define "claim-$behavior" "$nic --strategies PICSOU,ATA --byzantine $behavior"
+  define "claim-$behavior" "$small_windows --strategies PICSOU,ATA --byzantine $behavior"
 done
 
 directory=/dev/shm
@@ -100,6 +107,22 @@ define kafka-history "$kafka --source history"
 define kafka-random "$kafka --bytes 1800 --set batch.bytes=32768"
 
 [ $# -gt 0 ] || set -- "${names[@]}"
+
+# The manual does not publish these measurements, whose receivers acknowledge from memory. They run only if they are named.
+memory='compare --no-ceiling --strategies PICSOU,ATA'
+once="$memory --rounds 1 --warmup 15"
+for size in 100b:100 10kb:10000 1mb:1000000; do
+  define "loopback-${size%:*}" "$memory,KAFKA --rounds 1 --warmup 15 --set topic.retention.bytes=536870912 --bytes ${size#*:}"
+done
+define replicas-19 "$once --bytes 100 --replicas 19"
+define byzantine "$once --bytes 10000 --thresholds byzantine"
+define etcd-regions "$once --source etcd --replicas 3 --bytes 50000 --load 45 --pair-mbit 4 --rtt-ms 60"
+define nic "$memory --rounds 1 --bytes 10000 --nic-mbit 100 --warmup 2 --seconds 5"
+define nic-crash "$memory --rounds 3 --bytes 10000 --nic-mbit 100 --warmup 10 --seconds 15 --crash"
+for behavior in ack-inf ack-zero ack-delay; do
+  define "nic-$behavior" "${commands[nic]} --byzantine $behavior"
+done
+
 selected=()
 for wanted in "$@"; do
   [[ "$wanted" = claims || (-n "$wanted" && -n "${commands[$wanted]:-}") ]] \

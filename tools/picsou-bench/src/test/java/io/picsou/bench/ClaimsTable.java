@@ -11,6 +11,9 @@ import java.util.function.Function;
 final class ClaimsTable {
   private static final double MIN_LEAD = 2.5;
 
+  /** Two systems are about as fast if they are within this factor. */
+  private static final double SIMILAR = 1.5;
+
   /** Entries arrive in batches, so the rate of a round may be off by this share. */
   private static final double ERROR = 0.05;
 
@@ -22,10 +25,7 @@ final class ClaimsTable {
   static String of(Path results) throws IOException {
     ClaimsTable table = new ClaimsTable();
     table.sizes(ClaimResult.readSizes(results));
-    table.byzantine(
-        "**2.** With faults, Picsou is 2.5 to 7 times as fast as ATA.",
-        "too high; CPUs are the limit",
-        ClaimResult.read(results, "cpu"));
+    table.faults(results);
     table.regions(ClaimResult.read(results, "regions"));
     return table.rows.toString();
   }
@@ -44,6 +44,34 @@ final class ClaimsTable {
         where,
         list(shares, Rounding::twoDigits) + " times OST",
         shares.stream().allMatch(share -> share < 1));
+  }
+
+  private void faults(Path results) throws IOException {
+    ClaimResult crash = ClaimResult.read(results, "crash");
+    String dead =
+        "%d of %d replicas dead on each side".formatted(crash.replicas() / 3, crash.replicas());
+    lead("**2.** With crashes, Picsou is 2.5 to 7 times as fast as ATA.", dead, crash);
+    for (String system : List.of("LL", "OTU")) {
+      double ratio = crash.ratio(system, "ATA");
+      row(
+          system + " is then about as fast as ATA.",
+          link(dead, crash),
+          Rounding.twoDigits(ratio) + " times ATA",
+          ratio >= 1 / SIMILAR && ratio <= SIMILAR);
+    }
+    byzantine(
+        "Picsou keeps that lead with Byzantine receivers.",
+        "too high",
+        ClaimResult.read(results, "ack-inf"));
+    byzantine("", "zero", ClaimResult.read(results, "ack-zero"));
+    byzantine("", "delayed", ClaimResult.read(results, "ack-delay"));
+    lead(
+        "It keeps that lead with the default windows on these slow NICs.",
+        dead,
+        ClaimResult.read(results, "defaults-crash"));
+    byzantine("", "too high", ClaimResult.read(results, "defaults-ack-inf"));
+    byzantine(
+        "It keeps that lead if CPUs are the limit.", "too high", ClaimResult.read(results, "cpu"));
   }
 
   private void byzantine(String claim, String acknowledgments, ClaimResult result) {
