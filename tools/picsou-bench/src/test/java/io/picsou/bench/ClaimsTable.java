@@ -66,7 +66,7 @@ final class ClaimsTable {
     byzantine("", "zero", ClaimResult.read(results, "ack-zero"));
     byzantine("", "delayed", ClaimResult.read(results, "ack-delay"));
     lead(
-        "It keeps that lead with the default windows on these slow NICs.",
+        "It keeps that lead without the smaller windows of the rows above.",
         dead,
         ClaimResult.read(results, "defaults-crash"));
     byzantine("", "too high", ClaimResult.read(results, "defaults-ack-inf"));
