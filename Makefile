@@ -1,6 +1,6 @@
 # Targets for people and for continuous integration. `make test` is for every change, `make test-all` for releases.
 .NOTPARALLEL:
-.PHONY: test test-ci test-production test-all test-etcd soak life-cycle check build dist format docs charts install install-all images up down compose-check clean
+.PHONY: test test-ci test-production test-all test-etcd soak life-cycle check build dist format docs charts api install install-all images up down compose-check clean
 
 MVN := mvn -B -ntp
 
@@ -69,6 +69,9 @@ docs:                    ## rewrites the references of settings and commands fro
 charts:                  ## rewrites the charts and the table of claims from docs/results, which scripts/benchmarks.sh writes
 	$(MVN) -q -pl tools/picsou-bench -am test -Dtest=PublishedResultsTest \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.docs.write=true
+
+api:                     ## deprecated: members are no longer recorded, so this only checks the API, as make test does
+	MODULES=system scripts/run-tests.sh api -Dtest=PublicTypesTest -Dit.test=PublicApiIT -Dsurefire.failIfNoSpecifiedTests=false
 
 install:                 ## etcd in the user's cache, unless it is on PATH
 	scripts/install-tools.sh
