@@ -8,6 +8,7 @@ import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.sim.experiment.Experiment.Fault;
 import io.picsou.sim.experiment.Experiment.Load;
+import java.util.DoubleSummaryStatistics;
 import java.util.List;
 import java.util.stream.IntStream;
 
@@ -21,17 +22,22 @@ public final class ThroughputScenarios {
 
   private ThroughputScenarios() {}
 
-  /** Returns the fraction of the network's capacity that a link uses in a scenario. */
-  public static double rate(String scenario) throws InterruptedException {
-    return switch (scenario) {
-      case "crashes" -> rate(run(4, 1, MEGABYTE, 800, Fault.CRASHED, 5, 5), 100);
+  /** Returns the fractions of the network's capacity that a link uses in a scenario's runs. */
+  public static DoubleSummaryStatistics rates(String scenario) throws InterruptedException {
+    DoubleSummaryStatistics rates = new DoubleSummaryStatistics();
+    switch (scenario) {
+      case "crashes" -> rates.accept(rate(run(4, 1, MEGABYTE, 800, Fault.CRASHED, 5, 5), 100));
       case "false acks, a stall" -> {
-        ExperimentRun run = run(4, 1, MEGABYTE, 800, Fault.ACK_INF, 20, 10);
-        run.stall(1, 6 * SECOND, 8 * SECOND);
-        yield rate(run, 100);
+        // A mutant's rate varies irregularly with the stall's length, so one run is not enough.
+        for (int seconds = 1; seconds <= 6; seconds++) {
+          ExperimentRun run = run(4, 1, MEGABYTE, 800, Fault.ACK_INF, 20, 10);
+          run.stall(1, 6 * SECOND, (6 + seconds) * SECOND);
+          rates.accept(rate(run, 100));
+        }
       }
       default -> throw new IllegalArgumentException(scenario);
-    };
+    }
+    return rates;
   }
 
   private static double rate(ExperimentRun run, double capacity) throws InterruptedException {

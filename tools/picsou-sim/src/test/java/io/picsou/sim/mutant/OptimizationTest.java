@@ -3,6 +3,7 @@ package io.picsou.sim.mutant;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.sim.experiment.ThroughputScenarios;
+import java.util.DoubleSummaryStatistics;
 import net.bytebuddy.asm.Advice;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -40,11 +41,12 @@ class OptimizationTest {
     Mutant off = new Mutant(what, "io.picsou.core." + type, method, advice, 0);
     Class<?> probe = new MutantLoader(off).loadClass(ThroughputScenarios.class.getName());
 
-    double with = ThroughputScenarios.rate(scenario);
-    double without = (double) probe.getMethod("rate", String.class).invoke(null, scenario);
+    DoubleSummaryStatistics with = ThroughputScenarios.rates(scenario);
+    DoubleSummaryStatistics without =
+        (DoubleSummaryStatistics) probe.getMethod("rates", String.class).invoke(null, scenario);
 
-    assertThat(with).as("with it").isGreaterThan(FAST);
-    assertThat(without).as("without it").isLessThan(SLOW * with);
+    assertThat(with.getMin()).as("with it").isGreaterThan(FAST);
+    assertThat(without.getAverage()).as("without it").isLessThan(SLOW * with.getAverage());
   }
 
   /** No pause. */
