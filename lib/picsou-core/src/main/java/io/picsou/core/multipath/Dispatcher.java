@@ -141,6 +141,7 @@ public final class Dispatcher {
       sender.oldest = null;
       sender.missingBytes = 0;
       sender.active = feedback.isActive(sender.id, nowNanos);
+      sender.paused = paused && (sender.paused || sender.active);
       // An avoided sender keeps sending its stripes, so one that no receiver hears is still down.
       if (sender.avoided && !sender.backoff.isRunning(nowNanos) && sender.active) {
         sender.avoided = false;
@@ -194,7 +195,7 @@ public final class Dispatcher {
       }
       // An active owner may be busy with older runs that it has inherited since.
       run.due = owner.active ? run.last < own && run.first <= median : run.last < own || run.due;
-      if (paused || !run.due || !readable || !feedback.isVisible(run.first)) {
+      if (owner.paused || !run.due || !readable || !feedback.isVisible(run.first)) {
         run.sinceNanos = nowNanos;
         continue;
       }

@@ -9,6 +9,13 @@ final class SenderState {
   /** Whether any receiver reported its data at the last check. */
   boolean active;
 
+  /**
+   * Whether it is assumed to pause for slow receivers, because it has been active during this
+   * sender's current pause. Otherwise it may be down, and repeated pauses must not keep restarting
+   * its deadlines.
+   */
+  boolean paused;
+
   /** When it would have delivered its last run at the slowest pace that is tolerated. */
   long paceNanos = Long.MIN_VALUE;
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
  * differs from a claim, docs/design/simulator.md says why, and this test says by how much.
  */
 @Tag("slow")
+@Tag("ci")
 class SimulatedClaimsTest {
   private static final Timing TIMING = new Timing(3, 2, 1);
 
@@ -75,6 +76,13 @@ class SimulatedClaimsTest {
       assertThat(ratio(results, "LL", "ATA")).isBetween(0.9, 1.6);
       assertThat(ratio(results, "OTU", "ATA")).isBetween(0.9, 1.6);
     }
+  }
+
+  /** With 13 replicas, senders pause for lagging receivers while they detect the crashes. */
+  @Test
+  void pausesDoNotDelayTheTakeoverFromCrashedSenders() throws Exception {
+    Map<String, PointResult> results = at("Crash Failures: ", 13, List.of("PICSOU", "ATA"));
+    assertThat(ratio(results, "PICSOU", "ATA")).isBetween(7.0, 9.1);
   }
 
   @Test
