@@ -10,7 +10,7 @@ import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Set;
+import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 
@@ -24,7 +24,17 @@ import java.util.function.UnaryOperator;
  * next writer. The operating system releases the lock when the process ends.
  */
 final class LogLock implements AutoCloseable {
-  private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
+  /**
+   * The prefix of a system property that marks a lock file as held. A static field would not do,
+   * because each version of a plugin has its own class loader.
+   */
+  private static final String HELD = "io.picsou.locked.";
+
+  /**
+   * Lock files that were opened although an older release in this JVM, which sets no property,
+   * holds them. Closing one would release that writer's lock, so it is kept for the next attempt.
+   */
+  private static final Map<Path, FileChannel> REFUSED = new ConcurrentHashMap<>();
 
   private final Path lockFile;
   private final FileChannel channel;
@@ -73,19 +83,20 @@ final class LogLock implements AutoCloseable {
   }
 
   private static LogLock hold(Path lockFile, UnaryOperator<String> refusal) throws IOException {
-    if (!HELD.add(lockFile)) {
+    if (System.getProperties().putIfAbsent(HELD + lockFile, "true") != null) {
       throw new LockedLogException(refusal.apply("this process"));
     }
     try {
       return new LogLock(lockFile, lock(lockFile, refusal));
     } catch (IOException | RuntimeException e) {
-      HELD.remove(lockFile);
+      System.getProperties().remove(HELD + lockFile);
       throw e;
     }
   }
 
   private static FileChannel lock(Path lockFile, UnaryOperator<String> refusal) throws IOException {
-    FileChannel channel = FileChannel.open(lockFile, CREATE, WRITE);
+    FileChannel kept = REFUSED.remove(lockFile);
+    FileChannel channel = kept == null ? FileChannel.open(lockFile, CREATE, WRITE) : kept;
     try {
       FileLock lock = channel.tryLock();
       if (lock == null) {
@@ -93,7 +104,7 @@ final class LogLock implements AutoCloseable {
       }
       return channel;
     } catch (OverlappingFileLockException e) {
-      channel.close();
+      REFUSED.put(lockFile, channel);
       throw new LockedLogException(refusal.apply("this process"));
     } catch (IOException | RuntimeException e) {
       channel.close();
@@ -106,7 +117,7 @@ final class LogLock implements AutoCloseable {
     try {
       channel.close();
     } finally {
-      HELD.remove(lockFile);
+      System.getProperties().remove(HELD + lockFile);
     }
   }
 }

@@ -24,11 +24,11 @@ final class ReaderSync {
       Pattern.compile("Invalid argument|Bad file descriptor|[Nn]ot (supported|implemented)");
 
   /**
-   * The errors of a failed disk. ext4 returns the second one after a fault has made it read-only,
-   * but not on a healthy read-only mount.
+   * The errors of a failed disk: EIO in the words of glibc and of musl, and EROFS. ext4 returns the
+   * latter after a fault has made it read-only, but not on a healthy read-only mount.
    */
   private static final Pattern DISK_FAULT =
-      Pattern.compile("Input/output error|Read-only file system");
+      Pattern.compile("Input/output error|I/O error|Read-only file system");
 
   private final Path log;
   private final Disk disk;
@@ -91,12 +91,16 @@ final class ReaderSync {
     }
   }
 
+  static boolean isDiskFault(String text) {
+    return DISK_FAULT.matcher(text).find();
+  }
+
   /** The text may be translated, so a read-only mount excuses any error but a known disk fault. */
   private boolean isUnsupported(IOException e) {
     String text = String.valueOf(e.getMessage());
     try {
       return UNSUPPORTED.matcher(text).find()
-          || (!DISK_FAULT.matcher(text).find() && Files.getFileStore(log).isReadOnly());
+          || (!isDiskFault(text) && Files.getFileStore(log).isReadOnly());
     } catch (IOException unknownMount) {
       return false;
     }

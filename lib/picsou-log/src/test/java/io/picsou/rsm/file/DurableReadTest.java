@@ -89,8 +89,9 @@ class DurableReadTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"Input/output error", "Read-only file system"})
+  @ValueSource(strings = {"Input/output error", "I/O error", "Read-only file system"})
   void aFailedSyncIsFinal(String error) {
+    assertThat(ReaderSync.isDiskFault(error)).as("also on a read-only mount").isTrue();
     disk.syncError = error;
     append("first\n");
     disk.failingSyncs = 1;
@@ -103,7 +104,14 @@ class DurableReadTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"Invalid argument", "Operation not supported"})
+  @ValueSource(
+      strings = {
+        "Invalid argument",
+        "Bad file descriptor",
+        "Operation not supported",
+        "Not supported",
+        "Function not implemented"
+      })
   void aFileSystemWithoutFsyncIsRead(String error) throws Exception {
     append("first\n");
     disk.failingSyncs = Integer.MAX_VALUE;
