@@ -104,6 +104,13 @@ groups:
           summary: "Source {{ $labels.connector }} gets no response from its log."
           runbook: "docs/monitoring.md#picsousourcesilent"
 
+      - alert: PicsouReplicaDiffers
+        expr: min by (job, link, peer) (picsou_receiver_peer_differing_entry > 0)
+        for: 1m
+        annotations:
+          summary: "The log of {{ $labels.peer }} of link {{ $labels.link }} differs from that of another replica near entry {{ $value | printf \"%.0f\" }}."
+          runbook: "docs/monitoring.md#picsoureplicadiffers"
+
       - alert: PicsouPeerAway
         expr: picsou_sender_peer_connected == 0
         for: 10m

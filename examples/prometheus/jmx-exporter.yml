@@ -30,7 +30,7 @@ rules:
     labels:
       link: $2
       replica: $3
-  - pattern: 'io.picsou<type=(sender|receiver)-peer, link="(.*)", replica=(\d+), peer=([\w-]+)><>(connected|queued_bytes|window_bytes|bytes_in_flight|avoided): .*'
+  - pattern: 'io.picsou<type=(sender|receiver)-peer, link="(.*)", replica=(\d+), peer=([\w-]+)><>(connected|queued_bytes|differing_entry|window_bytes|bytes_in_flight|avoided): .*'
     cache: true
     attrNameSnakeCase: true
     name: picsou_$1_peer_$5

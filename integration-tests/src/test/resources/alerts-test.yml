@@ -94,3 +94,18 @@ tests:
         eval_time: 38m
         exp_samples:
           - {labels: '{alertname="PicsouCopyAgeUnknown", connector="a-to-c-etcd-sink"}', value: 1}
+
+  - name: Two receivers find that the log of one sender differs.
+    interval: 1m
+    input_series:
+      - {series: 'picsou_receiver_peer_differing_entry{job="j", link="l", replica="0", peer="sender-1"}', values: 0x5 1000001x30}
+      - {series: 'picsou_receiver_peer_differing_entry{job="j", link="l", replica="1", peer="sender-1"}', values: 0x5 1000257x30}
+      - {series: 'picsou_receiver_peer_differing_entry{job="j", link="l", replica="1", peer="sender-2"}', values: 0x36}
+    alert_rule_test:
+      - alertname: PicsouReplicaDiffers
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: j, link: l, peer: sender-1}
+            exp_annotations:
+              summary: The log of sender-1 of link l differs from that of another replica near entry 1000001.
+              runbook: docs/monitoring.md#picsoureplicadiffers

@@ -37,8 +37,11 @@ class FileLinkIT {
 
   private int lines;
 
+  /** The line that replica 1 writes differently, or 0. */
+  private int changedLine;
+
   @Test
-  void theCopiesAreIdenticalAfterAWorkerIsKilledUnderWrites() throws IOException {
+  void theCopiesAreTrueAfterAWorkerIsKilledAndAReplicaChangesALineUnderWrites() throws IOException {
     // The containers may run as another user than the test.
     Files.setPosixFilePermissions(WORK, PosixFilePermissions.fromString("rwxrwxrwx"));
     try (Network network = Network.newNetwork();
@@ -55,6 +58,16 @@ class FileLinkIT {
 
       victim.kill();
       writeUntilAllCopiesHaveANewLine();
+
+      changedLine = lines + 1;
+      writeUntilAllCopiesHaveANewLine();
+      await()
+          .atMost(TIMEOUT)
+          .untilAsserted(
+              () ->
+                  assertThat(WORK.resolve("worker-0.log"))
+                      .content()
+                      .contains("The log of sender 1 of link orders-to-b differs"));
 
       for (int replica = 0; replica < REPLICAS; replica++) {
         Path copy = file("b", replica);
@@ -103,7 +116,10 @@ class FileLinkIT {
         .until(
             () -> {
               String line = "order " + ++lines + "\n";
-              IntStream.range(0, REPLICAS).forEach(replica -> append(file("a", replica), line));
+              for (int replica = 0; replica < REPLICAS; replica++) {
+                boolean differs = replica == 1 && lines == changedLine;
+                append(file("a", replica), differs ? line.replace("order", "error") : line);
+              }
               return IntStream.range(0, REPLICAS)
                   .allMatch(replica -> file("b", replica).toFile().length() > before);
             });

@@ -68,6 +68,13 @@ class LinkConfigTest {
   }
 
   @Test
+  void threeSendersNeedOnlyROf1ToOutvoteOne() {
+    settings.put("picsou.sending.replicas", "0,1,2");
+    settings.put("picsou.sending.r", "1");
+    assertThat(read(Side.SENDING).link().sending().thresholds()).isEqualTo(new Thresholds(1, 1));
+  }
+
+  @Test
   void defaultsAreThoseOfTheEndpoint() {
     assertThat(read(Side.SENDING).options()).isEqualTo(EndpointOptions.defaults());
   }
@@ -172,8 +179,10 @@ class LinkConfigTest {
         "picsou.receiving.replicas | 0@a:99999 | picsou.receiving.replicas | write host:port",
         "picsou.receiving.replicas | 0@a:0 | picsou.receiving.replicas | 1 and 65535",
         "picsou.receiving.replicas | 0@a:1,1@a:1 | picsou.receiving.replicas | share address a:1",
-        "picsou.sending.u | 4 | picsou.sending.u | 2u+r+1=9",
-        "picsou.sending.r | 4 | picsou.sending.r | Byzantine replicas count as failures",
+        "picsou.sending.u | 8 | picsou.sending.u | of u+r+1=9",
+        "picsou.receiving.u | 2 | picsou.receiving.u | 2u+r+1=5",
+        "picsou.sending.r | 4 | picsou.sending.r | of u+r+1=9",
+        "picsou.receiving.r | 4 | picsou.receiving.r | Byzantine replicas count as failures",
         "picsou.receiving.cluster | a | picsou.receiving.cluster | must differ",
         "picsou.receiving.places | w0:9-8 | picsou.receiving.places | range of 1 to 100 ports",
         "picsou.listen | nonsense | picsou.listen | write host:port",

@@ -17,6 +17,7 @@ import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.UnansweredException;
+import io.picsou.rsm.internal.CopyOfLog;
 import io.picsou.rsm.internal.LockedLogException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -345,6 +346,9 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     } else if (cursor.isSearching()) {
       target.flush(); // Other replicas may wait for entries that this one has deferred.
       refreshTarget();
+    }
+    if (target instanceof CopyOfLog copy) {
+      unread.forEach(each -> copy.requireLog(fingerprint(each.record())));
     }
     cursor.advanceTo(target.applied() + 1);
     for (Unread each : unread) {

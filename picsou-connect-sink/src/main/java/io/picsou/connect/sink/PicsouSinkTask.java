@@ -2,17 +2,21 @@ package io.picsou.connect.sink;
 
 import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.config.internal.FailureCode;
+import io.picsou.connect.config.internal.Placement;
 import io.picsou.connect.sink.internal.link.HistoryReplay;
+import io.picsou.connect.sink.internal.link.LogContinuity;
 import io.picsou.connect.sink.internal.link.Sender;
 import io.picsou.connect.sink.internal.link.StallMonitor;
 import io.picsou.connect.sink.internal.topic.Gap;
 import io.picsou.connect.sink.internal.topic.GapTimer;
 import io.picsou.connect.sink.internal.topic.KnownPosition;
 import io.picsou.connect.sink.internal.topic.PartitionCursor;
+import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.internal.AckQuorum;
 import io.picsou.core.strategy.Strategy;
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.internal.metrics.MetricRegistration;
@@ -41,6 +45,8 @@ import org.slf4j.LoggerFactory;
  * <p>At a gap in the partition, the sender is opened again after the gap, as that of a restarted
  * task would be. That skips nothing, because receivers deliver in order: they get the entries from
  * other senders, or request them as history.
+ *
+ * <p>If the partition continues with another log, the task sends the rest of the old one and stops.
  */
 public final class PicsouSinkTask extends ReplicaSinkTask {
   /** How long one {@link #put} waits for space in the send window. */
@@ -55,7 +61,11 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
   private static final Logger LOG = LoggerFactory.getLogger(PicsouSinkTask.class);
 
   private final Sender.Opener opener;
-  private final Duration offerWait;
+
+  /** Whether other tasks of the connector would take over the partition if this one failed. */
+  private final boolean sharesConnector;
+
+  private boolean isEmbedded;
   private LinkConfig link;
   private AckQuorum quorum;
   private Duration stallTimeout;
@@ -75,26 +85,30 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
   /** The last snapshot start that was read. */
   private long lastSnapshot;
 
+  private LogContinuity continuity;
+
+  /** The offset of the first record, if the task has gone back to read earlier ones, or else 0. */
+  private long startOffset;
+
+  /** Why the partition is no longer read, or null. */
+  private String anotherLog;
+
   private volatile MetricRegistration linkMetrics = MetricRegistration.NONE;
   private volatile Sender sender;
   private volatile boolean stopped;
 
   /** Called by the worker. */
   public PicsouSinkTask() {
-    this(OFFER_WAIT);
-  }
-
-  PicsouSinkTask(Duration offerWait) {
-    this(Sender::open, System::nanoTime, offerWait);
+    this(Sender::open, System::nanoTime);
   }
 
   PicsouSinkTask(Sender.Opener opener, LongSupplier nanoTime) {
-    this(opener, nanoTime, OFFER_WAIT);
+    this(opener, nanoTime, /* sharesConnector= */ false);
   }
 
-  private PicsouSinkTask(Sender.Opener opener, LongSupplier nanoTime, Duration offerWait) {
+  PicsouSinkTask(Sender.Opener opener, LongSupplier nanoTime, boolean sharesConnector) {
     super(nanoTime);
-    this.offerWait = offerWait;
+    this.sharesConnector = sharesConnector;
     this.opener = opener;
   }
 
@@ -104,19 +118,23 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
     link = PicsouSinkConnector.link(config);
     quorum = PicsouSinkConnector.ackQuorum(config);
     stallTimeout = PicsouSinkConnector.stallTimeout(config);
+    isEmbedded = Placement.isEmbedded(props);
     startReading(props, link.link().sending().id());
   }
 
   @Override
   void reset() {
     log = new TopicLog(link.options().batching().batchBytes());
-    stall = new StallMonitor(link.link().id(), stallTimeout);
+    stall = new StallMonitor(link.link(), stallTimeout);
     head = null;
     knownSequence = 0;
     passed = null;
     lastSnapshot = 0;
     gapTimer.reset();
     replay = null;
+    continuity = new LogContinuity();
+    startOffset = 0;
+    anotherLog = null;
   }
 
   @Override
@@ -124,11 +142,13 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
     try {
       if (replay != null && replay.ownsBatch()) {
         replay(records);
-      } else {
+      } else if (anotherLog == null) {
         enqueue(records);
       }
       Sender current = sender;
-      if (current != null) {
+      if (anotherLog != null) {
+        finishOldLog(current);
+      } else if (current != null) {
         drain(current);
         supervise(current);
       } else if (head == null && knownSequence > 0) {
@@ -137,7 +157,9 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
         begin(knownSequence);
       } else {
         taskMetrics.idle();
-        consumer.rewindIdle(0);
+        if (startOffset == 0) {
+          consumer.rewindIdle(0);
+        }
       }
     } catch (IllegalStateException e) {
       if (!stopped) {
@@ -149,6 +171,19 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
   private void enqueue(Collection<SinkRecord> records) throws InterruptedException {
     for (SinkRecord record : records) {
       Frame frame = decoder.toFrame(record);
+      LogFingerprint fingerprint = fingerprint(record);
+      if (head == null && beginsLookback(record, fingerprint)) {
+        return;
+      }
+      if (head == null && record.originalKafkaOffset() < startOffset) {
+        continuity.addEarlier(frame, fingerprint);
+        continue;
+      }
+      String difference = continuity.add(frame, fingerprint);
+      if (difference != null) {
+        onAnotherLog(record, difference);
+        break;
+      }
       if (head == null) {
         begin(TopicLog.precedingSequence(frame, record));
       }
@@ -163,9 +198,52 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
       }
     }
     log.endFrame();
-    taskMetrics.recordsRead(records, log.next() - 1, consumer.highest());
     if (head != null) {
+      taskMetrics.recordsRead(records, log.next() - 1, consumer.highest());
       head.endBatch();
+    }
+  }
+
+  /**
+   * Seeks back from the first record of a log file, because only the records before it show whether
+   * it continues the same log. In {@code picsou run}, those would come from the new file too.
+   */
+  private boolean beginsLookback(SinkRecord first, LogFingerprint fingerprint) {
+    long offset = first.originalKafkaOffset();
+    if (startOffset > 0 || offset == 0 || fingerprint.length() == 0 || isEmbedded) {
+      return false;
+    }
+    startOffset = offset;
+    consumer.seek(Math.max(0, offset - LogContinuity.LOOKBACK_RECORDS));
+    return true;
+  }
+
+  private void onAnotherLog(SinkRecord record, String difference) {
+    anotherLog =
+        ("%s belongs to another log than the records before it: the logs differ %s. Either a source"
+                + " without an offset has read a rotated or replaced file, or two sources write to the"
+                + " topic. Sender %d of link %s sends nothing of that log. See"
+                + " docs/troubleshooting.md#another-log")
+            .formatted(
+                RecordDecoder.describe(record), difference, link.replica(), link.link().id());
+    LOG.error("{}", anotherLog);
+  }
+
+  /**
+   * Sends the entries that were read before the other log began, and then fails. A task of several
+   * replicas only reports a stall, because its partition would otherwise move to each other task,
+   * and stop them all.
+   */
+  private void finishOldLog(Sender current) throws InterruptedException {
+    context.timeout(POLL_TIMEOUT.toMillis());
+    if (current != null) {
+      drain(current);
+    }
+    setPaused(true);
+    taskMetrics.setStallReason(anotherLog);
+    boolean isDone = current == null || current.quacked() >= log.last();
+    if (isDone && !(sharesConnector && link.link().sending().size() > 1)) {
+      throw new ConnectException(anotherLog);
     }
   }
 
@@ -199,6 +277,8 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
 
   /** Offers the queued frames until the send window is full. */
   private void drain(Sender current) throws InterruptedException {
+    current.identifyLog(continuity.fingerprint());
+    Duration offerWait = sharesConnector ? SHARED_OFFER_WAIT : OFFER_WAIT;
     // The window may stay full until the replay has ended, so waiting would only slow that down.
     long deadline = nanoTime.getAsLong() + (replay.isActive() ? 0 : offerWait.toNanos());
     Frame frame = log.peek();
@@ -305,9 +385,11 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
     }
     // After a seek backwards, the worker would reject the offset, because it is ahead of the
     // consumer.
-    return current == null || replay.isActive() || head.isSearching()
-        ? OptionalLong.empty()
-        : OptionalLong.of(current.quacked());
+    if (current == null || replay.isActive() || head.isSearching()) {
+      return OptionalLong.empty();
+    }
+    long quacked = current.quacked();
+    return continuity.mayCommit(quacked) ? OptionalLong.of(quacked) : OptionalLong.empty();
   }
 
   @Override

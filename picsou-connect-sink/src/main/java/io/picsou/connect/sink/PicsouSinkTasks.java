@@ -1,6 +1,7 @@
 package io.picsou.connect.sink;
 
 import io.picsou.connect.config.ReplicaTasks;
+import io.picsou.connect.sink.internal.link.Sender;
 import io.picsou.connect.sink.internal.partition.PerPartitionSinkTask;
 import io.picsou.core.cluster.Cluster;
 import java.util.Map;
@@ -11,7 +12,7 @@ import org.apache.kafka.connect.sink.SinkTask;
 public final class PicsouSinkTasks extends PerPartitionSinkTask {
   @Override
   protected SinkTask newTask(int partition) {
-    return new PicsouSinkTask(PicsouSinkTask.SHARED_OFFER_WAIT);
+    return new PicsouSinkTask(Sender::open, System::nanoTime, /* sharesConnector= */ true);
   }
 
   @Override

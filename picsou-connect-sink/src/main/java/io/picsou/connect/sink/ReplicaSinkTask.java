@@ -1,6 +1,7 @@
 package io.picsou.connect.sink;
 
 import io.picsou.connect.config.PluginVersion;
+import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.sink.internal.metrics.ConsumerLag;
 import io.picsou.connect.sink.internal.metrics.SinkTaskMetrics;
@@ -11,6 +12,7 @@ import io.picsou.connect.sink.internal.topic.PartitionConsumer;
 import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.sink.internal.topic.RecordFilter;
 import io.picsou.connect.sink.internal.topic.TopicLog;
+import io.picsou.core.vouch.LogFingerprint;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -60,6 +62,7 @@ abstract class ReplicaSinkTask extends SinkTask {
   private Map<String, String> settings;
 
   private RecordFilter filter;
+  private boolean hasTransformations;
   private boolean paused;
 
   ReplicaSinkTask(LongSupplier nanoTime) {
@@ -97,6 +100,7 @@ abstract class ReplicaSinkTask extends SinkTask {
    */
   final void startReading(Map<String, String> props, String rsm) {
     settings = props;
+    hasTransformations = RecordSettings.hasTransformations(props);
     consumer = null;
     decoder = new RecordDecoder(rsm);
     dropped = new DroppedRecordDetector(context, props, nanoTime);
@@ -183,6 +187,11 @@ abstract class ReplicaSinkTask extends SinkTask {
     boolean isOnlyTask = settings.getOrDefault("tasks.max", "1").strip().equals("1");
     Duration peerTimeout = isOnlyTask ? PEER_TIMEOUT : GROUP_TIMEOUT;
     return !belongsToPair() && waited.compareTo(hasPeers ? peerTimeout : SOURCE_TIMEOUT) >= 0;
+  }
+
+  /** Returns the fingerprint of the log that a record belongs to. */
+  final LogFingerprint fingerprint(SinkRecord record) {
+    return hasTransformations ? LogFingerprint.UNKNOWN : decoder.fingerprint(record);
   }
 
   /** Whether {@code picsou connect} manages the connector. */

@@ -2,6 +2,7 @@ package io.picsou.connect.sink;
 
 import io.picsou.connect.sink.internal.link.Sender;
 import io.picsou.core.entry.Frame;
+import io.picsou.core.vouch.LogFingerprint;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ final class FakeSender implements Sender {
   boolean connected;
   boolean closed;
   Throwable failure;
+  LogFingerprint fingerprint = LogFingerprint.UNKNOWN;
 
   FakeSender openedAt(long after) {
     offered = after;
@@ -53,6 +55,11 @@ final class FakeSender implements Sender {
     }
     offered = run.last();
     return true;
+  }
+
+  @Override
+  public void identifyLog(LogFingerprint announced) {
+    fingerprint = announced;
   }
 
   @Override

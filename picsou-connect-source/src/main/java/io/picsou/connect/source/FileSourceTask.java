@@ -2,6 +2,7 @@ package io.picsou.connect.source;
 
 import io.picsou.connect.config.internal.Placement;
 import io.picsou.connect.source.internal.records.OffsetFormat;
+import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.file.FileConfig;
 import io.picsou.rsm.internal.FileOffset;
@@ -49,6 +50,17 @@ public final class FileSourceTask extends LogSourceTask {
             && !config.originals().containsKey(FileConfig.FORMAT);
     file = new FileConfig(config).openReader(after);
     return new RetryingReader(() -> file);
+  }
+
+  @Override
+  void onRead(Frame frame) {
+    encoder.identifyLog(file.fingerprint());
+  }
+
+  /** Keeps {@code picsou run} from taking a wait for unwritten pages for the end of the log. */
+  @Override
+  long lagEntries() {
+    return file.awaitsPages() ? 1 : 0;
   }
 
   @Override

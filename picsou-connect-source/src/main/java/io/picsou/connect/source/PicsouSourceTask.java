@@ -153,6 +153,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask {
       if (frame.first() > delivered + 1 && frame.isStart()) {
         logGap(frame.first());
       }
+      encoder.identifyLog(current.fingerprint());
       batch.addAll(encoder.encode(frame, delivered, this::registerInFlight));
       delivered = frame.last();
       bytes += frame.sizeBytes();

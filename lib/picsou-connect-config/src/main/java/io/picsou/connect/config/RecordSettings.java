@@ -74,6 +74,14 @@ public final class RecordSettings {
         GROUP, defineLinkId(defineMinInterval(def)), RecordSettings::checkOutput);
   }
 
+  /**
+   * Returns whether a connector has transformations. They may rewrite entries, so the connector
+   * neither writes nor reads the fingerprint of a log.
+   */
+  public static boolean hasTransformations(Map<String, ?> settings) {
+    return !Objects.toString(settings.get("transforms"), "").isBlank();
+  }
+
   /** Adds the setting that limits the rate of a source task's batches. */
   public static ConfigDef defineMinInterval(ConfigDef def) {
     return Setting.inPlace(def, MIN_INTERVAL, ConfigDef.Type.INT, 100)

@@ -15,7 +15,8 @@ import java.util.function.IntPredicate;
  */
 public record Cluster(String id, long epoch, List<Replica> replicas, Thresholds thresholds) {
   /**
-   * Checks that ids are 0 … n-1, addresses differ, and total stake ≥ 2u + r + 1.
+   * Checks that ids are 0 … n-1, addresses differ, and total stake ≥ u + r + 1, which is enough for
+   * senders. A {@link Link} requires more of its receivers.
    *
    * @throws IllegalArgumentException if one of these conditions does not hold
    */
@@ -85,6 +86,15 @@ public record Cluster(String id, long epoch, List<Replica> replicas, Thresholds 
     return thresholds.u() + thresholds.r() + 1;
   }
 
+  /**
+   * Returns whether the total stake is at least 2u + r + 1. Consensus needs that, and so do the
+   * receivers of a link. Senders only report a log that is already committed, so it is enough that
+   * r + 1 of them are correct.
+   */
+  public boolean hasQuorumStake() {
+    return totalStake() - thresholds.u() >= proofStake();
+  }
+
   private static long total(List<Replica> replicas) {
     return replicas.stream().mapToLong(Replica::stake).reduce(0, Math::addExact);
   }
@@ -109,12 +119,23 @@ public record Cluster(String id, long epoch, List<Replica> replicas, Thresholds 
 
   private static void checkThresholds(String id, List<Replica> replicas, Thresholds thresholds) {
     long total = total(replicas);
-    long needed =
-        Math.addExact(Math.addExact(Math.multiplyExact(2, thresholds.u()), thresholds.r()), 1);
+    long needed = Math.addExact(Math.addExact(thresholds.u(), thresholds.r()), 1);
     if (total < needed) {
-      throw new IllegalArgumentException(
-          "cluster %s: u=%d and r=%d need a total stake of 2u+r+1=%d, but its replicas have %d; add replicas or lower u and r"
-              .formatted(id, thresholds.u(), thresholds.r(), needed, total));
+      throw tooLittleStake(id, total, thresholds);
     }
+  }
+
+  static IllegalArgumentException tooLittleStake(String id, long total, Thresholds thresholds) {
+    long toSend = thresholds.u() + thresholds.r() + 1;
+    return new IllegalArgumentException(
+        ("cluster %s: u=%d and r=%d need a total stake of u+r+1=%d to send, and 2u+r+1=%d to receive,"
+                + " but its replicas have %d; add replicas or lower u and r")
+            .formatted(
+                id,
+                thresholds.u(),
+                thresholds.r(),
+                toSend,
+                Math.addExact(toSend, thresholds.u()),
+                total));
   }
 }

@@ -5,7 +5,7 @@ package io.picsou.core.cluster;
  *
  * @param id the name of the link, on which both ends must agree
  * @param sending the cluster whose log is replicated
- * @param receiving the cluster that receives the log
+ * @param receiving the cluster that receives the log, with a total stake of at least 2u + r + 1
  */
 public record Link(String id, Cluster sending, Cluster receiving) {
   public Link {
@@ -15,6 +15,9 @@ public record Link(String id, Cluster sending, Cluster receiving) {
     if (sending.id().equals(receiving.id())) {
       throw new IllegalArgumentException(
           "link " + id + ": sending and receiving cluster are both named " + sending.id());
+    }
+    if (!receiving.hasQuorumStake()) {
+      throw Cluster.tooLittleStake(receiving.id(), receiving.totalStake(), receiving.thresholds());
     }
   }
 

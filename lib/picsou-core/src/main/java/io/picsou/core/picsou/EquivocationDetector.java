@@ -10,8 +10,8 @@ import java.nio.ByteBuffer;
  * Finds entries that differ from the stored entries with the same sequence numbers. Commit proofs
  * are ignored, because different replicas may have signed the same entry.
  */
-final class EquivocationDetector {
-  static final long NONE = 0;
+public final class EquivocationDetector {
+  public static final long NONE = 0;
 
   private EquivocationDetector() {}
 
@@ -26,14 +26,20 @@ final class EquivocationDetector {
         next++;
         continue;
       }
-      long last = Math.min(held.last(), frame.last());
-      long conflict = compare(held.slice(next, last), frame.slice(next, last));
+      long conflict = find(frame, held);
       if (conflict != NONE) {
         return conflict;
       }
-      next = last + 1;
+      next = held.last() + 1;
     }
     return NONE;
+  }
+
+  /** Returns the first sequence number at which two frames differ, or {@link #NONE}. */
+  public static long find(Frame frame, Frame held) {
+    long first = Math.max(held.first(), frame.first());
+    long last = Math.min(held.last(), frame.last());
+    return first > last ? NONE : compare(held.slice(first, last), frame.slice(first, last));
   }
 
   private static long compare(Frame held, Frame other) {

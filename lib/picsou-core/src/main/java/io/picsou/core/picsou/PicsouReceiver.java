@@ -12,6 +12,7 @@ import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.protocol.internal.Dispute;
 import io.picsou.core.quack.AckPacer;
 import io.picsou.core.quack.Backfill;
 import java.util.Arrays;
@@ -22,7 +23,7 @@ import java.util.List;
  * forwards those from senders to its peers, delivers them in order, acknowledges them, and fetches
  * missing ones from peers.
  */
-public final class PicsouReceiver extends AbstractReceiver {
+public final class PicsouReceiver extends AbstractReceiver implements Dispute.Observer {
   /** The approximate maximum size of the response to one fetch. */
   static final int FETCH_BYTES = 4 << 20;
 
@@ -336,6 +337,11 @@ public final class PicsouReceiver extends AbstractReceiver {
   @Override
   protected long retainAfter() {
     return repair.retainAfter();
+  }
+
+  @Override
+  public Dispute dispute() {
+    return vouching.dispute();
   }
 
   @Override

@@ -10,6 +10,7 @@ import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.protocol.internal.Dispute;
 import io.picsou.core.vouch.VouchBuilder;
 import io.picsou.core.vouch.VouchTally;
 import java.util.BitSet;
@@ -41,6 +42,10 @@ final class ReceiverVouching {
   private static final long NONE = -1;
   private static final long SUSPICION_NANOS = 60_000_000_000L;
   private static final int MAX_DOUBLINGS = 10;
+
+  /** After this many requests, all reachable senders have had time to vouch for a single entry. */
+  private static final int DISPUTE_ATTEMPTS = 4;
+
   private static final long MAX_REQUEST_ENTRIES = 1 << 20;
 
   /** A shorter range is answered with one digest per entry, which can outweigh small entries. */
@@ -117,7 +122,8 @@ final class ReceiverVouching {
     if (store.highest() > held && tally != null) {
       store.drop(held + 1, store.highest());
     }
-    tally = needsVouching() ? new VouchTally(link, store, held, this::onForged) : null;
+    tally =
+        needsVouching() ? new VouchTally(link, store, held, this::onForged, this::onDissent) : null;
     store.setVouchedUpTo(tally == null ? Long.MAX_VALUE : held);
     forgers = new BitSet();
     suspects.clear();
@@ -243,10 +249,27 @@ final class ReceiverVouching {
     drop(first, last);
     if (from != null && from.side() == Side.SENDING) {
       forgers.set(from.replica());
+      if (link.sending().stakeOf(forgers::get) >= link.sending().honestStake()) {
+        // More logs differ than the link tolerates, but they may do so in different entries.
+        // Ignoring all their senders would leave nobody to supply the rest.
+        forgers.clear();
+        forgers.set(from.replica());
+      }
       output.report(from, Evidence.Rule.FORGED_ENTRY, first);
     } else if (from != null) {
       suspects.put(from.replica(), nowNanos + SUSPICION_NANOS);
     }
+  }
+
+  private void onDissent(int sender, long sequence) {
+    output.report(Peer.sender(sender), Evidence.Rule.FORGED_ENTRY, sequence);
+  }
+
+  /** Returns the dispute that repeated requests have not settled, or null. */
+  Dispute dispute() {
+    return tally != null && stalledAt != NONE && attempts > DISPUTE_ATTEMPTS
+        ? tally.dispute()
+        : null;
   }
 
   /**
@@ -344,7 +367,8 @@ final class ReceiverVouching {
 
   /**
    * The first attempt asks just enough replicas. Retries ask all of them, because some may be down.
-   * From the third attempt on, the range is so short that the answer has one digest per entry.
+   * From the third attempt on, the range is so short that the answer has one digest per entry, and
+   * forgers are asked too, because they may agree with the only other sender that is left.
    */
   private void request(long first) {
     requestedFrom = first;
@@ -365,7 +389,7 @@ final class ReceiverVouching {
     for (int i = 0; i < cluster.size() && remainingStake > 0; i++) {
       Peer peer = new Peer(side, (int) ((rotation + i) % cluster.size()));
       boolean forger = side == Side.SENDING && forgers.get(peer.replica());
-      if (!forger && !notVouching.contains(peer)) {
+      if ((!forger || attempts >= 2) && !notVouching.contains(peer)) {
         remainingStake -= cluster.stake(peer.replica());
         output.send(peer, request);
       }

@@ -22,7 +22,7 @@ public record Evidence(Peer peer, Rule rule, long sequence) {
     WRONG_SEQUENCE,
     /** Sent an entry that differs from the stored entry with the same sequence number. */
     EQUIVOCATION,
-    /** Sent an entry that differs from what honest senders vouch for. */
+    /** Sent or vouched for an entry that differs from what honest senders vouch for. */
     FORGED_ENTRY,
     /** Sent an entry further ahead than a sender's window reaches. */
     FLOOD,

@@ -7,6 +7,7 @@ import io.picsou.core.gc.EntryStore;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.protocol.internal.Dispute;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -39,6 +40,12 @@ public final class VouchTally {
   @FunctionalInterface
   public interface ForgeryListener {
     void onForged(long first, long last);
+  }
+
+  /** Receives senders whose logs differ from the agreed one, at or shortly after an entry. */
+  @FunctionalInterface
+  public interface DissentListener {
+    void onDissent(int sender, long sequence);
   }
 
   /** A digest of some entries, and the replicas that vouch for it. */
@@ -79,6 +86,7 @@ public final class VouchTally {
   private final Cluster receiving;
   private final EntryStore store;
   private final ForgeryListener listener;
+  private final DissentDetector dissent;
   private final TreeMap<Long, Run> runs = new TreeMap<>();
 
   /** The number of pending claims of each replica: first the senders, then the receivers. */
@@ -92,12 +100,18 @@ public final class VouchTally {
   /**
    * @param upTo entries up to this one need no vouchers
    */
-  public VouchTally(Link link, EntryStore store, long upTo, ForgeryListener listener) {
+  public VouchTally(
+      Link link,
+      EntryStore store,
+      long upTo,
+      ForgeryListener listener,
+      DissentListener dissenters) {
     this.sending = link.sending();
     this.receiving = link.receiving();
     this.senders = sending.size();
     this.store = store;
     this.listener = listener;
+    this.dissent = new DissentDetector(senders, dissenters);
     this.claims = new int[senders + receiving.size()];
     this.highestClaims = new long[claims.length];
     this.upTo = upTo;
@@ -120,6 +134,9 @@ public final class VouchTally {
   public void onVouch(Peer peer, Message.Vouch vouch) {
     int voter = peer.side() == Side.SENDING ? peer.replica() : senders + peer.replica();
     for (Message.Run vouched : vouch.runs()) {
+      if (voter < senders) {
+        dissent.check(voter, vouched);
+      }
       boolean possible = vouched.last() - vouched.first() < VouchBuilder.MAX_RUN_ENTRIES;
       int limit = vouched.last() < highestClaims[voter] ? 2 * MAX_CLAIMS : MAX_CLAIMS;
       if (possible && vouched.last() > upTo && claims[voter] < limit) {
@@ -148,6 +165,10 @@ public final class VouchTally {
     claims[voter]++;
     if (isEnough(claim.voters)) {
       run.agreed.put(vouched.last(), vouched);
+      dissent.onAgreed(vouched);
+      for (Claim each : run.claims(vouched.last())) {
+        each.voters.get(0, senders).stream().forEach(id -> dissent.check(id, each.vouched));
+      }
       check(run);
     }
   }
@@ -171,6 +192,23 @@ public final class VouchTally {
         && runsCovering(sequence).stream()
             .flatMap(run -> run.claims.stream())
             .anyMatch(each -> each.vouched.last() >= sequence && each.voters.get(sender));
+  }
+
+  /** Returns the senders that contradict each other about the next entry alone, or null. */
+  public Dispute dispute() {
+    long next = upTo + 1;
+    Run run = runs.get(next);
+    if (run == null || run.agreed.containsKey(next)) {
+      return null;
+    }
+    List<BitSet> camps =
+        run.claims(next).stream()
+            .map(each -> each.voters.get(0, senders))
+            .filter(voters -> !voters.isEmpty())
+            .toList();
+    return camps.size() < 2
+        ? null
+        : new Dispute(next, camps.stream().flatMapToInt(BitSet::stream).sorted().boxed().toList());
   }
 
   /** Returns whether the stored entry matches an agreed digest. */

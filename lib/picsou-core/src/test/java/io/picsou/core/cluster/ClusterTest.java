@@ -25,8 +25,17 @@ class ClusterTest {
   void rejectsTooFewReplicasForTheThresholds() {
     assertThatThrownBy(() -> cluster(new Thresholds(1, 1), replica(0, 1), replica(1, 1)))
         .hasMessageContaining("u=1 and r=1")
-        .hasMessageContaining("2u+r+1=4")
+        .hasMessageContaining("of u+r+1=3")
         .hasMessageContaining("add replicas");
+  }
+
+  @Test
+  void threeReplicasWithOneByzantineCanSendButNotReceive() {
+    Cluster three = cluster(new Thresholds(1, 1), replica(0, 1), replica(1, 1), replica(2, 1));
+    Cluster other = new Cluster("other", 0, three.replicas(), Thresholds.crash(3));
+
+    assertThat(new Link("link", three, other).toleratesByzantine()).isTrue();
+    assertThatThrownBy(() -> new Link("link", other, three)).hasMessageContaining("2u+r+1=4");
   }
 
   @Test

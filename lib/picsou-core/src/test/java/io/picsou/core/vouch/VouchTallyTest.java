@@ -11,6 +11,7 @@ import io.picsou.core.gc.EntryStore;
 import io.picsou.core.picsou.Fixtures;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
+import io.picsou.core.protocol.internal.Dispute;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -21,7 +22,10 @@ class VouchTallyTest {
   private final EntryStore store = new EntryStore(1 << 20, 1 << 20, 0);
   private final List<String> forged = new ArrayList<>();
   private final Link link = new Link("link", cluster("A"), cluster("B"));
-  private final VouchTally tally = new VouchTally(link, store, 0, this::found);
+  private final List<String> dissent = new ArrayList<>();
+  private final VouchTally tally =
+      new VouchTally(
+          link, store, 0, this::found, (sender, entry) -> dissent.add(sender + " at " + entry));
 
   private static Cluster cluster(String id) {
     return Fixtures.cluster(id, 4, Thresholds.byzantine(4));
@@ -66,6 +70,45 @@ class VouchTallyTest {
     vouches(Peer.sender(2), 1, 8, 0);
     assertThat(tally.upTo()).isEqualTo(8);
     assertThat(tally.isUnconfirmedVoucher(0, 8)).isFalse();
+  }
+
+  @Test
+  void aSenderThatVouchesForOtherEntriesIsFoundWhetherItIsFirstOrLast() {
+    vouches(Peer.sender(0), 1, 256, 1);
+    vouches(Peer.sender(1), 1, 256, 0);
+    assertThat(dissent).isEmpty();
+    vouches(Peer.sender(2), 1, 256, 0);
+    arrives(1, 256, 0);
+    vouches(Peer.sender(3), 1, 256, 2);
+
+    assertThat(tally.upTo()).isEqualTo(256);
+    assertThat(dissent).containsExactly("0 at 1", "3 at 1");
+  }
+
+  @Test
+  void aDifferenceIsLocatedAfterThePartOfTheRunThatWasConfirmed() {
+    for (int sender = 0; sender < 3; sender++) {
+      vouches(Peer.sender(sender), 1, 100, 0);
+    }
+    for (int sender = 0; sender < 3; sender++) {
+      vouches(Peer.sender(sender), 1, 120, sender / 2);
+    }
+
+    assertThat(dissent).containsExactly("2 at 101");
+  }
+
+  @Test
+  void twoSendersThatContradictEachOtherAreInDisputeUntilAThirdDecides() {
+    arrives(1, 1, 0);
+    vouches(Peer.sender(2), 1, 1, 0);
+    assertThat(tally.dispute()).isNull();
+    vouches(Peer.sender(1), 1, 1, 1);
+    assertThat(tally.dispute()).isEqualTo(new Dispute(1, List.of(1, 2)));
+    assertThat(dissent).isEmpty();
+
+    vouches(Peer.sender(0), 1, 1, 0);
+    assertThat(tally.dispute()).isNull();
+    assertThat(dissent).containsExactly("1 at 1");
   }
 
   @Test

@@ -88,9 +88,11 @@ public final class FileConfig {
   /** Opens the file for writing, and creates it if necessary. */
   public EntryApplier openApplier() {
     Disk disk = PermissionsDisk.of(config.getString(PermissionsDisk.SETTING));
-    return format() == FileFormat.LINES
-        ? LineApplier.open(path(), disk)
-        : new FileApplier(FileLogAppender.open(path(), config.getLong(SEGMENT_BYTES), disk));
+    EntryApplier file =
+        format() == FileFormat.LINES
+            ? LineApplier.open(path(), disk)
+            : new FileApplier(FileLogAppender.open(path(), config.getLong(SEGMENT_BYTES), disk));
+    return new FileCopy(path(), format(), file);
   }
 
   /** Checks the rule between two of the {@link #applierSettings}. */

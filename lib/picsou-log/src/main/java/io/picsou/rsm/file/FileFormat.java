@@ -20,9 +20,15 @@ enum FileFormat {
   }
 
   EntryScanner scanner(Path path, FileChannel file, long position, long nextSequence) {
+    return scanner(path, file, position, nextSequence, UnwrittenPages.ignored());
+  }
+
+  /** Returns a scanner that stops before pages that may not have been written yet. */
+  EntryScanner scanner(
+      Path path, FileChannel file, long position, long nextSequence, UnwrittenPages pages) {
     return this == RECORDS
-        ? new LogScanner(path, file, position, nextSequence)
-        : new LineScanner(path, file, position, nextSequence);
+        ? new LogScanner(path, file, position, nextSequence, pages)
+        : new LineScanner(path, file, position, nextSequence, pages);
   }
 
   /** Returns the bytes that a file holds for entries that were read from it. */

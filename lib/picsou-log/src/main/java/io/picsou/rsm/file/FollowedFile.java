@@ -8,6 +8,7 @@ import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -19,7 +20,8 @@ import java.util.Optional;
 /**
  * An open file or segment that may grow. After every read, it verifies that the bytes before the
  * new entries are still those that were read, so it never joins two logs. At the end of the file,
- * it reads again only after the size or modification time has changed. Not thread-safe.
+ * it reads again only after the size or modification time has changed, or while it waits for {@link
+ * UnwrittenPages}. Not thread-safe.
  */
 final class FollowedFile implements AutoCloseable {
   private static final String REMEDY =
@@ -32,6 +34,7 @@ final class FollowedFile implements AutoCloseable {
   private final boolean positionIsHint;
   private final FileChannel channel;
   private final ReaderSync sync;
+  private final UnwrittenPages pages;
 
   /** Identifies the opened file, to detect its replacement. Null if the file system has no keys. */
   private final Object fileKey;
@@ -70,8 +73,10 @@ final class FollowedFile implements AutoCloseable {
       long base,
       FileOffset start,
       boolean positionIsHint,
-      ReaderSync sync)
+      ReaderSync sync,
+      UnwrittenPages pages)
       throws IOException {
+    this.pages = pages;
     this.path = path;
     this.format = format;
     this.base = base;
@@ -90,9 +95,10 @@ final class FollowedFile implements AutoCloseable {
    */
   Frame next(int maxBytes) throws IOException {
     Stamp currentStamp = atEnd ? readStamp() : null;
-    if (atEnd && currentStamp.equals(stamp)) {
+    if (atEnd && currentStamp.equals(stamp) && !pages.hasFound()) {
       return null;
     }
+    pages.beginRead();
     Frame frame = scanner != null || seekToStart() ? readFrame(maxBytes) : null;
     atEnd = frame == null;
     stamp = currentStamp;
@@ -123,6 +129,9 @@ final class FollowedFile implements AutoCloseable {
 
   /** Creates the scanner. Returns false while the header is incomplete. */
   private boolean seekToStart() throws IOException {
+    if (format == FileFormat.RECORDS && last < base && isHeaderUnwritten()) {
+      return false;
+    }
     if (format == FileFormat.RECORDS && !LogHeader.isComplete(channel, path)) {
       if (last >= base) {
         throw anotherLog(path, "ends at entry " + (base - 1), last);
@@ -138,11 +147,15 @@ final class FollowedFile implements AutoCloseable {
     if (last >= base && start.hasChecksum() && !altered) {
       verify(start);
     }
-    scanner = format.scanner(path, channel, position, last + 1);
+    scanner = format.scanner(path, channel, position, last + 1, pages);
     if (sync != null) {
       scanner = new DurableScanner(scanner, channel, sync);
     }
     return true;
+  }
+
+  private boolean isHeaderUnwritten() throws IOException {
+    return channel.size() > LogHeader.BYTES && pages.mayChange(channel, 0, LogHeader.BYTES);
   }
 
   /**
@@ -218,9 +231,31 @@ final class FollowedFile implements AutoCloseable {
     return scanner == null ? null : scanner.tail();
   }
 
-  /** Returns whether the path had stopped naming this file before the last read. */
+  /** Returns whether the last read stopped at zeros that may still change. */
+  boolean awaitsPages() {
+    return atEnd && pages.hasFound();
+  }
+
+  /** Returns whether the path had stopped naming this file before it was read to its end. */
   boolean isGone() {
-    return Stamp.GONE.equals(stamp);
+    return Stamp.GONE.equals(stamp) && !awaitsPages();
+  }
+
+  /** Returns the open file if it begins the log, and otherwise null. */
+  FileChannel channelIfFirst() {
+    return base == 1 ? channel : null;
+  }
+
+  /**
+   * Opens the file once more. An NFS client then asks the server for its attributes, which it
+   * otherwise caches for up to a minute.
+   */
+  void revalidate(Disk disk) throws IOException {
+    try {
+      disk.open(path, READ).close();
+    } catch (FileSystemException e) {
+      // The next read notices a missing file, and the open one stays readable without permission.
+    }
   }
 
   /** Fails if the file that has replaced this one differs in any byte that was read from it. */

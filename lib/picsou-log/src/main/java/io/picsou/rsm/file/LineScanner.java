@@ -24,11 +24,14 @@ final class LineScanner implements EntryScanner {
   private final Path path;
   private final FileChannel channel;
   private final byte[] block = new byte[LogScanner.BLOCK_BYTES];
+  private final UnwrittenPages pages;
   private long offset;
   private long nextSequence;
   private TornTail tail;
 
-  LineScanner(Path path, FileChannel channel, long offset, long nextSequence) {
+  LineScanner(
+      Path path, FileChannel channel, long offset, long nextSequence, UnwrittenPages pages) {
+    this.pages = pages;
     this.path = path;
     this.channel = channel;
     this.offset = offset;
@@ -63,7 +66,7 @@ final class LineScanner implements EntryScanner {
       byte[] line = new byte[lineBytes + 1];
       return encode(line, read(line, offset), maxBytes);
     }
-    if (lineBytes > 0) {
+    if (lineBytes > 0 && !pages.hasFound()) {
       tail = new TornTail(offset, lineBytes, nextSequence, "the line has no line feed (LF) yet");
     }
     return null;
@@ -84,7 +87,7 @@ final class LineScanner implements EntryScanner {
   private int read(byte[] into, long from) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(into);
     FileBytes.read(channel, bytes, from);
-    return bytes.position();
+    return pages.finalBytes(channel, from, into, bytes.position());
   }
 
   /** Returns the position at which the last lines before the end of a line begin. */

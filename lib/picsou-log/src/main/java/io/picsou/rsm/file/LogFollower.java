@@ -1,6 +1,7 @@
 package io.picsou.rsm.file;
 
 import io.picsou.core.entry.Frame;
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.internal.FileOffset;
 import io.picsou.rsm.internal.ResumableFileReader;
@@ -36,6 +37,9 @@ final class LogFollower implements ResumableFileReader {
   /** How often an idle reader lists the directory, to notice that its next segment is missing. */
   private static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** How often an idle reader makes a network file system discard the file's cached size. */
+  static final Duration REVALIDATION_INTERVAL = Duration.ofSeconds(1);
+
   /** How long a running connector waits for a program that is writing its file again. */
   static final Duration REWRITE_TIMEOUT = Duration.ofSeconds(3);
 
@@ -65,6 +69,14 @@ final class LogFollower implements ResumableFileReader {
   /** This is null if entries are returned before they are durable. */
   private ReaderSync sync;
 
+  /** Both are null unless this is the reader of a connector. */
+  private FingerprintReader fingerprints;
+
+  private Disk sharedDisk;
+
+  private long revalidatedNanos;
+  private volatile boolean awaitsPages;
+
   /** Whether the log has matched the offset at least once. */
   private boolean recognized;
 
@@ -90,8 +102,8 @@ final class LogFollower implements ResumableFileReader {
 
   /**
    * Creates a reader that waits for its file, also briefly while that is written again. Without an
-   * offset, it starts at the first entry that has not been trimmed. It returns only durable
-   * entries.
+   * offset, it starts at the first entry that has not been trimmed. It returns only durable entries
+   * whose bytes are final.
    */
   static LogFollower forConnector(
       Path path, FileFormat format, FileOffset after, Disk disk, LongSupplier nanoTime) {
@@ -101,6 +113,9 @@ final class LogFollower implements ResumableFileReader {
     follower.startsAtEarliest = true;
     follower.rewriteTimeout = REWRITE_TIMEOUT;
     follower.nanoTime = nanoTime;
+    follower.fingerprints = new FingerprintReader(path, format);
+    follower.sharedDisk = disk;
+    follower.revalidatedNanos = nanoTime.getAsLong();
     return follower.syncing(disk);
   }
 
@@ -134,6 +149,7 @@ final class LogFollower implements ResumableFileReader {
         offset = file.end().orElse(offset);
         Frame frame = segmented ? nextInSegment(maxBytes) : file.next(maxBytes);
         position = file.position();
+        awaitsPages = file.awaitsPages();
         verifyReplacement();
         if (frame == null && file.isGone()) {
           replaced = file;
@@ -144,6 +160,7 @@ final class LogFollower implements ResumableFileReader {
           recognized = true;
           mismatch = null;
           tailTracker.observe(file.tail(), System.nanoTime());
+          afterRead(frame);
           return frame;
         }
       }
@@ -174,6 +191,18 @@ final class LogFollower implements ResumableFileReader {
     }
   }
 
+  private void afterRead(Frame frame) throws IOException {
+    if (fingerprints == null) {
+      return;
+    }
+    if (frame != null) {
+      fingerprints.advanceTo(frame.last(), file.channelIfFirst());
+    } else if (nanoTime.getAsLong() - revalidatedNanos >= REVALIDATION_INTERVAL.toNanos()) {
+      revalidatedNanos = nanoTime.getAsLong();
+      file.revalidate(sharedDisk);
+    }
+  }
+
   /** An offset's checksum leaves out the middle of a file, which an editor may have changed. */
   private void verifyReplacement() throws IOException {
     if (replaced != null) {
@@ -201,7 +230,7 @@ final class LogFollower implements ResumableFileReader {
       return null;
     }
     frame = file.next(maxBytes); // Only now is the segment known to be complete.
-    if (frame != null || file.isGone() || hasNextSegment()) {
+    if (frame != null || file.isGone() || file.awaitsPages() || hasNextSegment()) {
       return frame;
     }
     Path segment = Segments.file(path, file.base());
@@ -220,10 +249,7 @@ final class LogFollower implements ResumableFileReader {
     if (file == null && !isClosed()) {
       try {
         segmented = Files.readAttributes(path, BasicFileAttributes.class).isDirectory();
-        file =
-            segmented
-                ? openSegment()
-                : new FollowedFile(path, format, 1, offset, positionIsHint, sync);
+        file = segmented ? openSegment() : follow(path, 1, offset);
         missing = false;
       } catch (NoSuchFileException e) {
         handleMissingFile();
@@ -268,19 +294,24 @@ final class LogFollower implements ResumableFileReader {
         && !Segments.endBefore(path, bases, base).orElse(offset).equals(offset)) {
       throw FollowedFile.anotherLog(path, "has other content now", offset.sequence());
     }
-    return new FollowedFile(Segments.file(path, base), format, base, offset, positionIsHint, sync);
+    return follow(Segments.file(path, base), base, offset);
   }
 
   private FollowedFile openEarliest(long base) throws IOException {
     FileOffset start = FileOffset.after(base - 1);
-    FollowedFile earliest =
-        new FollowedFile(Segments.file(path, base), format, base, start, positionIsHint, sync);
+    FollowedFile earliest = follow(Segments.file(path, base), base, start);
     offset = start;
     LOG.warn(
         "{} was trimmed, so it is read from entry {}. A new target must begin as a copy of this directory",
         path,
         base);
     return earliest;
+  }
+
+  private FollowedFile follow(Path named, long base, FileOffset start) throws IOException {
+    UnwrittenPages pages =
+        sharedDisk == null ? UnwrittenPages.ignored() : new UnwrittenPages(nanoTime);
+    return new FollowedFile(named, format, base, start, positionIsHint, sync, pages);
   }
 
   private void handleMissingFile() {
@@ -303,6 +334,16 @@ final class LogFollower implements ResumableFileReader {
   @Override
   public FileOffset offsetAfter(long sequence) {
     return file.offsetAfter(sequence);
+  }
+
+  @Override
+  public LogFingerprint fingerprint() {
+    return fingerprints == null ? LogFingerprint.UNKNOWN : fingerprints.fingerprint();
+  }
+
+  @Override
+  public boolean awaitsPages() {
+    return awaitsPages;
   }
 
   @Override

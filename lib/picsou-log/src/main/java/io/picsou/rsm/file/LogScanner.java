@@ -28,6 +28,7 @@ final class LogScanner implements EntryScanner {
 
   private final Path path;
   private final FileChannel channel;
+  private final UnwrittenPages pages;
 
   /**
    * The current block. Its position is at the next record, and its limit is the end of the bytes
@@ -48,6 +49,11 @@ final class LogScanner implements EntryScanner {
    * @param offset where the record of {@code nextSequence} begins or will begin
    */
   LogScanner(Path path, FileChannel channel, long offset, long nextSequence) {
+    this(path, channel, offset, nextSequence, UnwrittenPages.ignored());
+  }
+
+  LogScanner(Path path, FileChannel channel, long offset, long nextSequence, UnwrittenPages pages) {
+    this.pages = pages;
     this.path = path;
     this.channel = channel;
     this.blockOffset = offset;
@@ -167,7 +173,8 @@ final class LogScanner implements EntryScanner {
 
   /**
    * Explains why a fresh block does not start with the expected record: the end of the log, a torn
-   * tail, or corruption. A bad record is a torn tail if no intact record follows it.
+   * tail, or corruption. A bad record is a torn tail if no intact record follows it. Corruption
+   * must not be explicable by pages that are still to be written.
    *
    * @return a description of the corruption, or null in the other two cases
    */
@@ -185,7 +192,9 @@ final class LogScanner implements EntryScanner {
     long nextIntact =
         LogSearch.findIntactAfter(channel, blockOffset + 1, fileEnd, nextSequence, hasGaps);
     if (nextIntact >= 0) {
-      return what + ", with an intact record after it at byte " + nextIntact;
+      return pages.mayChange(channel, blockOffset, nextIntact)
+          ? null
+          : what + ", with an intact record after it at byte " + nextIntact;
     }
     tail = new TornTail(blockOffset, rest, nextSequence, what);
     return null;

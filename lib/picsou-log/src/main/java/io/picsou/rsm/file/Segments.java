@@ -2,6 +2,7 @@ package io.picsou.rsm.file;
 
 import static java.nio.file.StandardOpenOption.READ;
 
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
@@ -131,6 +132,8 @@ final class Segments {
         }
         if (first == 1) {
           FirstEntry.read(oldest).ifPresent(text -> unsaved.put(FirstEntry.file(log), text));
+          LogFingerprint fingerprint = FingerprintReader.scan(oldest, FileFormat.RECORDS, next - 1);
+          unsaved.put(FingerprintReader.savedFile(log), fingerprint + "\n");
         }
         unsaved.remove(trimmedFile(log, first));
         unsaved.put(

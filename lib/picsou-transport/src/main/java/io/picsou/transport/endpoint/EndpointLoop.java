@@ -9,6 +9,7 @@ import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Protocol;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.protocol.internal.Dispute;
 import io.picsou.core.protocol.internal.MultipathSender;
 import io.picsou.transport.ConnectionOptions;
 import io.picsou.transport.NetworkCounters;
@@ -164,8 +165,11 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     ConnectionOptions options = network.identity().options().connection();
     TlsFiles tls = network.identity().options().tls();
     Link link = network.identity().link();
-    if (tls == null
-        && (link.sending().thresholds().r() > 0 || link.receiving().thresholds().r() > 0)) {
+    // Senders that are too few for Byzantine consensus vote against mistakes, not against attacks.
+    boolean expectsAttacks =
+        link.receiving().thresholds().r() > 0
+            || (link.sending().thresholds().r() > 0 && link.sending().hasQuorumStake());
+    if (tls == null && expectsAttacks) {
       LOG.warn(
           "link {} is configured to tolerate Byzantine replicas, but has no TLS, so one replica can"
               + " impersonate all others. Set picsou.ssl.* or picsou.tls.*",
@@ -197,6 +201,9 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     network.flush(nowNanos);
     for (Evidence next = core.pollEvidence(); next != null; next = core.pollEvidence()) {
       report(next, "entry " + next.sequence());
+    }
+    if (core instanceof Dispute.Observer receiver) {
+      network.differences().onDispute(receiver.dispute());
     }
     application.publish();
     counters = network.counters(evidence);
@@ -256,7 +263,8 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   @Override
   public void report(Evidence found, String detail) {
     evidence++;
-    if (reported.add(found.peer() + " " + found.rule())) {
+    if (!network.differences().onEvidence(found)
+        && reported.add(found.peer() + " " + found.rule())) {
       LOG.warn(
           "evidence against {}: {} ({}); further occurrences are only counted",
           found.peer(),
@@ -300,7 +308,8 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     List<Supplier<? extends Record>> all = new ArrayList<>(own);
     all.add(network::compressionMetrics);
     all.add(() -> new Security(network.identity().options().tls() == null ? 0 : 1));
-    return new EndpointMetrics(network.identity(), network.remotes(), paths).with(all);
+    return new EndpointMetrics(network.identity(), network.remotes(), paths, network.differences())
+        .with(all);
   }
 
   /** Returns the total time during which the bandwidth limit has delayed bytes. */

@@ -3,6 +3,7 @@ package io.picsou.transport.endpoint;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
 import io.picsou.transport.internal.handshake.EndpointIdentity;
+import io.picsou.transport.internal.peer.LogDifferences;
 import io.picsou.transport.internal.peer.PeerMetrics;
 import io.picsou.transport.internal.peer.RemotePeer;
 import io.picsou.transport.metrics.MetricGroup;
@@ -19,7 +20,10 @@ import java.util.function.Supplier;
  * @param paths null unless the endpoint is a sender of the PICSOU strategy
  */
 record EndpointMetrics(
-    EndpointIdentity identity, Collection<RemotePeer> remotes, PathMonitor paths) {
+    EndpointIdentity identity,
+    Collection<RemotePeer> remotes,
+    PathMonitor paths,
+    LogDifferences differences) {
   /**
    * A summary of an endpoint's connections. The component names are metric names.
    *
@@ -51,6 +55,9 @@ record EndpointMetrics(
       ofPeer.add(remote::metrics);
       if (paths != null) {
         ofPeer.add(() -> paths.pathMetrics(peer.replica()));
+      }
+      if (identity.self().side() == Side.RECEIVING) {
+        ofPeer.add(() -> differences.of(peer));
       }
       groups.add(new MetricGroup(type + "-peer", tags, ofPeer));
     }

@@ -100,7 +100,11 @@ public class LinkConfig {
           receiving.id(),
           "must differ from " + LinkKeys.cluster(Side.SENDING));
     }
-    return new Link(config.getString(LinkKeys.LINK_ID), sending, receiving);
+    try {
+      return new Link(config.getString(LinkKeys.LINK_ID), sending, receiving);
+    } catch (IllegalArgumentException | ArithmeticException e) {
+      throw invalidCluster(Side.RECEIVING, e);
+    }
   }
 
   private Cluster readCluster(Side side, boolean addressRequired) {
@@ -112,20 +116,29 @@ public class LinkConfig {
     try {
       return new Cluster(id, epoch, replicas, readThresholds(side, replicas));
     } catch (IllegalArgumentException | ArithmeticException e) {
-      throw new ConfigException(
-          key,
-          texts,
-          e.getMessage() + " (see " + LinkKeys.u(side) + " and " + LinkKeys.r(side) + ")");
+      throw invalidCluster(side, e);
     }
   }
 
-  /** By default, r is 0 and u is the largest value that the total stake allows. */
+  private ConfigException invalidCluster(Side side, RuntimeException cause) {
+    String key = LinkKeys.replicas(side);
+    return new ConfigException(
+        key,
+        items(key),
+        cause.getMessage() + " (see " + LinkKeys.u(side) + " and " + LinkKeys.r(side) + ")");
+  }
+
+  /**
+   * By default, r is 0 and u is the largest value for which 2u + r + 1 does not exceed the total
+   * stake. Senders need less stake than that, so their u is at least r.
+   */
   private Thresholds readThresholds(Side side, List<Replica> replicas) {
     long total = replicas.stream().mapToLong(Replica::stake).reduce(0, Math::addExact);
     Long u = config.getLong(LinkKeys.u(side));
     Long r = config.getLong(LinkKeys.r(side));
     long byzantine = r == null ? 0 : r;
-    long faulty = u == null ? Math.max(0, (total - 1 - byzantine) / 2) : u;
+    long least = side == Side.SENDING ? byzantine : 0;
+    long faulty = u == null ? Math.max(least, (total - 1 - byzantine) / 2) : u;
     if (byzantine > faulty) {
       throw new ConfigException(
           LinkKeys.r(side),

@@ -5,6 +5,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.ReceiverCounters;
 import io.picsou.core.protocol.ReceiverProtocol;
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.transport.EndpointOptions;
 import io.picsou.transport.NetworkCounters;
 import io.picsou.transport.internal.handshake.EndpointIdentity;
@@ -131,6 +132,11 @@ public class ReceiverEndpoint implements AutoCloseable {
   /** Returns the highest sequence number that {@link #poll} has returned. */
   public long delivered() {
     return delivered;
+  }
+
+  /** Returns the fingerprint of the log that all entries polled so far belong to. */
+  public LogFingerprint fingerprint() {
+    return loop.network().fingerprint();
   }
 
   /** Returns the port on which the endpoint listens. */

@@ -7,6 +7,7 @@ import io.picsou.core.protocol.SenderCounters;
 import io.picsou.core.protocol.SenderProtocol;
 import io.picsou.core.protocol.internal.MultipathSender;
 import io.picsou.core.strategy.Strategy;
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.transport.EndpointOptions;
 import io.picsou.transport.NetworkCounters;
 import io.picsou.transport.internal.handshake.EndpointIdentity;
@@ -55,6 +56,7 @@ public class SenderEndpoint implements AutoCloseable {
   private volatile long quacked;
   private volatile long historyWanted;
   private volatile SenderCounters counters;
+  private volatile LogFingerprint fingerprint = LogFingerprint.UNKNOWN;
   private volatile Runnable progress = () -> {};
 
   /** Exists for the deprecated subclass. Use {@link #open(Link, int, EndpointOptions, long)}. */
@@ -136,6 +138,17 @@ public class SenderEndpoint implements AutoCloseable {
     backlog.reached(offered, offeredBytes, quacked, System.nanoTime());
     loop.driver().wake();
     return true;
+  }
+
+  /**
+   * Identifies the log, so that receivers of another log refuse this sender. Call it whenever the
+   * fingerprint has grown, before the entries that it covers are offered.
+   */
+  public void identifyLog(LogFingerprint grown) {
+    if (!grown.equals(fingerprint)) {
+      fingerprint = grown;
+      loop.driver().wake();
+    }
   }
 
   private boolean startsAfterGap(Frame run) {
@@ -298,11 +311,14 @@ public class SenderEndpoint implements AutoCloseable {
   private final class Feed implements EndpointLoop.Application {
     @Override
     public boolean exchange(long nowNanos) {
+      loop.network().announce(fingerprint);
       if (!loop.network().reachable(quackStake)) {
         return false;
       }
       for (int i = 0; i < MAX_FRAMES_PER_CYCLE && !loop.network().congested(nowNanos); i++) {
         Frame run = offers.peek();
+        loop.network()
+            .announce(fingerprint); // It may have grown just before this frame was queued.
         if (run == null || !core.offer(run, nowNanos)) {
           return false;
         }

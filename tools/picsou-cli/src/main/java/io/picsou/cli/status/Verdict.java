@@ -61,6 +61,7 @@ record Verdict(List<String> problems, List<String> unknown) {
     status.metrics().stream()
         .filter(bean -> bean.type().equals(WorkerJmx.STALL))
         .forEach(bean -> problems.add(stalled(bean)));
+    problems.addAll(differences(status));
     status.metrics().forEach(bean -> addMissingPeers(status, bean, problems));
     for (CopyStatus copy : status.copiesByKnownAges()) {
       if (limits.ageSeconds() > 0
@@ -115,6 +116,23 @@ record Verdict(List<String> problems, List<String> unknown) {
     if (sinceSuccess > limits.seconds()) {
       problems.add(String.format(Locale.ROOT, "%s got no answer for %.0f s.", name, sinceSuccess));
     }
+  }
+
+  /**
+   * Describes each replica whose log differs once. All receivers see the same difference, but may
+   * locate it at different entries, of which the earliest counts.
+   */
+  private static List<String> differences(Status status) {
+    Map<String, String> byReplica = new TreeMap<>();
+    status.metrics().stream()
+        .filter(bean -> bean.number("DifferingEntry") > 0)
+        .sorted(Comparator.comparingLong(bean -> bean.number("DifferingEntry")))
+        .forEach(
+            bean ->
+                byReplica.putIfAbsent(
+                    bean.tags().get("link") + " " + bean.tags().get("peer"),
+                    String.valueOf(bean.metrics().get("Difference"))));
+    return byReplica.values().stream().distinct().toList();
   }
 
   private static double longest(List<Bean> replicas, String metric) {

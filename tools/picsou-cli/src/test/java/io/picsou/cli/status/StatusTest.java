@@ -62,6 +62,22 @@ class StatusTest {
         Map.of("LastEntry", entry, "LagEntries", 0L));
   }
 
+  private static Bean difference(int receiver, long entry) {
+    return new Bean(
+        "receiver-peer",
+        Map.of("link", "l", "replica", "" + receiver, "peer", "sender-1"),
+        Map.of("DifferingEntry", entry, "Difference", "It differs near entry " + entry));
+  }
+
+  @Test
+  void aDifferingLogIsReportedOnceWithItsEarliestEntry() {
+    List<Bean> beans = List.of(difference(0, 1_281), difference(1, 1_001), difference(2, 0));
+    Status status = new Status(List.of(RECEIVER), beans, List.of());
+
+    assertThat(Verdict.of(status, new Verdict.Limits(100, 60, 60)).problems())
+        .containsExactly("It differs near entry 1001");
+  }
+
   private static List<String> problems(Map<String, Object> metrics) {
     Status status = new Status(List.of(SINK), List.of(sink(0, 9, metrics)), List.of());
     return Verdict.of(status, new Verdict.Limits(100, 60, 60)).problems();

@@ -202,11 +202,19 @@ public final class LinkKeys {
               "Maximum stake of the "
                   + cluster
                   + " that may be faulty, crashed or Byzantine. If empty, it is the largest u for"
-                  + " which 2u + r + 1 ≤ total stake.");
+                  + " which 2u + r + 1 ≤ total stake"
+                  + (side == Side.SENDING
+                      ? ", but at least r. Senders need a total stake of u + r + 1."
+                      : "."));
       Setting.handover(def, r(side), Type.LONG, null)
           .valid(optional(atLeast(0)))
           .documentedAs(
-              "Maximum stake of the " + cluster + " that may be Byzantine. Empty means 0.");
+              "Maximum stake of the "
+                  + cluster
+                  + " that may be Byzantine. Empty means 0."
+                  + (side == Side.SENDING
+                      ? " With 1, three senders outvote one whose log differs."
+                      : ""));
     }
 
     private static void defineKeys(ConfigDef def) {

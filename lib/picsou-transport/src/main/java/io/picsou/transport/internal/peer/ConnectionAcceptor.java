@@ -113,6 +113,9 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
       refusal = conflict(HandshakeValidator.peer(hello), hello.getIncarnation(), nowNanos);
     }
     if (refusal == null) {
+      refusal = network.admit(hello);
+    }
+    if (refusal == null) {
       accept(session, hello, nowNanos);
     } else {
       refuse(session, HandshakeValidator.peer(hello), refusal);

@@ -123,6 +123,9 @@ final class Dialer implements PeerSession.Owner {
       return;
     }
     Status refusal = network.validator().refusal(hello, answered.tlsSession());
+    if (refusal == null && HandshakeValidator.peer(hello).equals(remote.peer())) {
+      refusal = network.admit(hello);
+    }
     if (refusal != null) {
       attemptFailed("refused: " + refusal.getDescription(), true, nowNanos);
     } else if (!HandshakeValidator.peer(hello).equals(remote.peer())) {
@@ -140,6 +143,7 @@ final class Dialer implements PeerSession.Owner {
         LOG.info("{}: found at {}", remote, found);
       }
       network.connected(remote, session, hello, nowNanos);
+      remote.announce(network.fingerprint()); // It may have grown since the hello was sent.
     }
   }
 
@@ -221,9 +225,10 @@ final class Dialer implements PeerSession.Owner {
     session.dialled(call);
     ClientCalls.asyncBidiStreamingCall(call, session);
     session.send(
-        resolver == null
-            ? network.identity().helloBatch()
-            : network.identity().helloBatch(remote.peer().replica()));
+        network.withFingerprint(
+            resolver == null
+                ? network.identity().helloBatch()
+                : network.identity().helloBatch(remote.peer().replica())));
     dueNanos = nowNanos + options.connectTimeout().toNanos();
   }
 

@@ -15,6 +15,8 @@ import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
 import io.picsou.core.protocol.internal.MultipathSender;
 import io.picsou.core.strategy.Strategy;
+import io.picsou.core.vouch.FingerprintTally;
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.transport.NetworkCounters;
 import io.picsou.transport.Wire;
 import io.picsou.transport.internal.address.Destination;
@@ -24,6 +26,7 @@ import io.picsou.transport.internal.codec.AckEncoder;
 import io.picsou.transport.internal.codec.BatchCodec;
 import io.picsou.transport.internal.config.LinkKeys;
 import io.picsou.transport.internal.handshake.EndpointIdentity;
+import io.picsou.transport.internal.handshake.FingerprintField;
 import io.picsou.transport.internal.handshake.HandshakeValidator;
 import io.picsou.transport.internal.loop.Driver;
 import io.picsou.transport.settings.HostPorts;
@@ -95,7 +98,12 @@ public final class PeerNetwork {
   private final ArrayDeque<DeferredBatch> deferred = new ArrayDeque<>();
   private final ProofVerifier proofs;
   private final LinkCompression compression;
+  private final FingerprintTally fingerprints;
+  private final LogDifferences differences;
   private ConnectionAcceptor acceptor;
+
+  /** The fingerprint of the log that this endpoint sends or delivers. */
+  private volatile LogFingerprint fingerprint = LogFingerprint.UNKNOWN;
 
   /**
    * The end of the grace period after the start, during which messages are queued for peers that
@@ -130,6 +138,8 @@ public final class PeerNetwork {
     this.validator = new HandshakeValidator(identity);
     this.proofs = proofs(identity);
     this.compression = new LinkCompression(identity, nowNanos);
+    this.fingerprints = new FingerprintTally(identity.link());
+    this.differences = new LogDifferences(identity.link());
     this.driver = driver;
     this.listener = listener;
     OutboxPool pool = new OutboxPool(identity.options().link().sendWindowBytes());
@@ -218,6 +228,9 @@ public final class PeerNetwork {
   /** Makes a session with a valid hello the current one of its peer. */
   void connected(RemotePeer remote, PeerSession session, Wire.Hello hello, long nowNanos) {
     compression.negotiate(session, hello);
+    if (!remote.isIncarnation(hello.getIncarnation())) {
+      differences.onRestart(remote.peer());
+    }
     remote.connected(session, hello);
     connections++;
     listener.greeted(HandshakeValidator.peer(hello), hello.getVouches());
@@ -237,7 +250,51 @@ public final class PeerNetwork {
   /** Returns the batch with which a receiver answers the hello of a caller. */
   Wire.Batch helloReply() {
     Wire.Hello.Builder hello = identity.hello().toBuilder().setStripeVersion(stripeVersion);
-    return Wire.Batch.newBuilder().setHello(hello).build();
+    return withFingerprint(Wire.Batch.newBuilder().setHello(hello).build());
+  }
+
+  /** Adds this endpoint's fingerprint to the hello of a batch. */
+  Wire.Batch withFingerprint(Wire.Batch hello) {
+    Wire.Batch.Builder batch = hello.toBuilder();
+    batch.getHelloBuilder().setUnknownFields(FingerprintField.of(fingerprint));
+    return batch.build();
+  }
+
+  /** Returns the status with which to refuse a valid hello because of its log, or null. */
+  Status admit(Wire.Hello hello) {
+    return admit(HandshakeValidator.peer(hello), FingerprintField.read(hello));
+  }
+
+  private Status admit(Peer peer, LogFingerprint theirs) {
+    if (identity.self().side() == Side.SENDING) {
+      return null;
+    }
+    if (fingerprints.admit(peer, theirs)) {
+      announce(fingerprints.adopted());
+      return null;
+    }
+    return Status.FAILED_PRECONDITION.withDescription(
+        differences.onRefused(
+            peer, fingerprint.differsWithin(theirs), fingerprint.describeDifference(theirs)));
+  }
+
+  /** Sets the fingerprint of this endpoint's log, and sends it to all receivers if it has grown. */
+  public void announce(LogFingerprint own) {
+    if (!own.equals(fingerprint)) {
+      fingerprint = own;
+      remotes.values().stream()
+          .filter(remote -> remote.peer().side() == Side.RECEIVING)
+          .forEach(remote -> remote.announce(own));
+    }
+  }
+
+  /** Any thread may call this. */
+  public LogFingerprint fingerprint() {
+    return fingerprint;
+  }
+
+  public LogDifferences differences() {
+    return differences;
   }
 
   /** Senders must agree on stripes but have no connections to each other, so receivers relay. */
@@ -281,7 +338,10 @@ public final class PeerNetwork {
    */
   void received(PeerSession from, PeerSession.Inbound batch, long nowNanos) {
     RemotePeer remote = currentPeerOf(from);
-    if (remote != null) {
+    Status refusal = remote == null ? null : admit(remote.peer(), batch.fingerprint());
+    if (refusal != null) {
+      from.abort(refusal, nowNanos);
+    } else if (remote != null) {
       remote.recordActivity();
       if (batch.ping()) {
         from.send(Wire.Batch.getDefaultInstance());

@@ -10,12 +10,14 @@ import io.netty.channel.Channel;
 import io.picsou.core.proof.ProofVerifier;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.internal.Messages;
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.transport.Wire;
 import io.picsou.transport.internal.codec.BatchCodec;
 import io.picsou.transport.internal.codec.BatchCompressor;
 import io.picsou.transport.internal.codec.BatchDecompressor;
 import io.picsou.transport.internal.grpc.ArrivalMonitor;
 import io.picsou.transport.internal.grpc.GrpcFactory;
+import io.picsou.transport.internal.handshake.FingerprintField;
 import io.picsou.transport.internal.loop.Driver;
 import java.io.IOException;
 import java.net.SocketAddress;
@@ -46,6 +48,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
    * A decoded batch.
    *
    * @param stripeVersion the stripe version that it announces, or 0
+   * @param fingerprint the fingerprint that it announces
    * @param bytes its size after decompression, which counts against the inbound budget
    * @param wireBytes its size on the wire
    * @param readAhead whether the next batch has already been requested
@@ -54,6 +57,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
       BatchCodec.Decoded content,
       boolean ping,
       int stripeVersion,
+      LogFingerprint fingerprint,
       int bytes,
       int wireBytes,
       boolean readAhead) {
@@ -181,12 +185,17 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
   /** Reports a corrupt batch to the owner, and ends the stream. */
   private void reject(String problem, long nowNanos) {
     if (!closed) {
-      Status status = Status.DATA_LOSS.withDescription(problem);
+      BatchCodec.Decoded corrupt = BatchCodec.Decoded.corrupt(problem);
       owner.received(
-          this, new Inbound(BatchCodec.Decoded.corrupt(problem), false, 0, 0, 0, true), nowNanos);
-      close(status);
-      owner.closed(this, status, nowNanos);
+          this, new Inbound(corrupt, false, 0, LogFingerprint.UNKNOWN, 0, 0, true), nowNanos);
+      abort(Status.DATA_LOSS.withDescription(problem), nowNanos);
     }
+  }
+
+  /** Ends the stream, and reports that to the owner before any further batch. */
+  void abort(Status status, long nowNanos) {
+    close(status);
+    owner.closed(this, status, nowNanos);
   }
 
   private void receive(Wire.Batch batch, int wireBytes) {
@@ -196,7 +205,13 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
     boolean readAhead = budget.charge(bytes);
     Inbound inbound =
         new Inbound(
-            content, batch.getPing(), batch.getStripeVersion(), bytes, wireBytes, readAhead);
+            content,
+            batch.getPing(),
+            batch.getStripeVersion(),
+            FingerprintField.read(batch),
+            bytes,
+            wireBytes,
+            readAhead);
     driver.post(now -> owner.received(this, inbound, now));
     if (readAhead) {
       stream.request(1);

@@ -6,7 +6,9 @@ import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.internal.Messages;
 import io.picsou.core.protocol.internal.MultipathSender;
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.transport.Wire;
+import io.picsou.transport.internal.handshake.FingerprintField;
 
 /**
  * An endpoint's state for one peer: the current session, if any, and the send queue. Only the
@@ -119,6 +121,17 @@ public final class RemotePeer {
   boolean addStripeVersion(int version) {
     queuedStripeVersion = version;
     return markBusy();
+  }
+
+  /**
+   * Sends a fingerprint to a connected peer, ahead of all queued messages. That needs no flow
+   * control, because a fingerprint grows only a few times.
+   */
+  void announce(LogFingerprint fingerprint) {
+    if (session != null && fingerprint.length() > 0) {
+      session.send(
+          Wire.Batch.newBuilder().setUnknownFields(FingerprintField.of(fingerprint)).build());
+    }
   }
 
   /** Any thread may call this. */

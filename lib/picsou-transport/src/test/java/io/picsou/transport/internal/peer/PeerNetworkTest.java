@@ -13,6 +13,7 @@ import io.picsou.core.protocol.Epochs;
 import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.transport.BatchOptions;
 import io.picsou.transport.EndpointOptions;
 import io.picsou.transport.Loopback;
@@ -285,6 +286,6 @@ class PeerNetworkTest {
   private static PeerSession.Inbound inbound(Message message) {
     BatchCodec.Decoded content =
         new BatchCodec.Decoded(EPOCHS, List.of(message), 0, null, List.of(), 0);
-    return new PeerSession.Inbound(content, false, 0, 10, 10, false);
+    return new PeerSession.Inbound(content, false, 0, LogFingerprint.UNKNOWN, 10, 10, false);
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Peer;
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.transport.Loopback;
 import io.picsou.transport.Wire;
 import io.picsou.transport.internal.codec.BatchCodec;
@@ -61,7 +62,8 @@ class StripeVersionTest implements PeerNetwork.Listener {
     connect(sender, receiver, ABSENT);
     BatchCodec.Decoded empty = BatchCodec.decode(Wire.Batch.getDefaultInstance());
     for (int version : new int[] {STRIPE_VERSION + 1, ABSENT, -1, 1}) {
-      PeerSession.Inbound batch = new PeerSession.Inbound(empty, false, version, 0, 0, true);
+      PeerSession.Inbound batch =
+          new PeerSession.Inbound(empty, false, version, LogFingerprint.UNKNOWN, 0, 0, true);
       sender.received(sender.remote(receiver).session(), batch, 0);
     }
     disconnect(sender, receiver);

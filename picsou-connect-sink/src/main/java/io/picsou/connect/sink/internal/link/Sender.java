@@ -3,6 +3,7 @@ package io.picsou.connect.sink.internal.link;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.picsou.PicsouSender;
 import io.picsou.core.protocol.internal.AckQuorum;
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.endpoint.SenderEndpoint;
 import io.picsou.transport.metrics.MetricGroup;
@@ -20,6 +21,9 @@ public interface Sender extends AutoCloseable {
   }
 
   boolean offer(Frame frame, Duration timeout) throws InterruptedException;
+
+  /** Announces the fingerprint of the entries that are offered next. */
+  void identifyLog(LogFingerprint fingerprint);
 
   long taken();
 
@@ -70,6 +74,11 @@ public interface Sender extends AutoCloseable {
       @Override
       public boolean offer(Frame frame, Duration timeout) throws InterruptedException {
         return endpoint.offer(frame, timeout);
+      }
+
+      @Override
+      public void identifyLog(LogFingerprint fingerprint) {
+        endpoint.identifyLog(fingerprint);
       }
 
       @Override

@@ -1,6 +1,7 @@
 package io.picsou.connect.sink.internal.link;
 
 import io.picsou.connect.sink.internal.metrics.SinkTaskMetrics;
+import io.picsou.core.cluster.Link;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -22,6 +23,7 @@ public final class StallMonitor {
   static final Duration MAX_WARNING_DELAY = Duration.ofMinutes(10);
 
   private final String link;
+  private final boolean votes;
   private final long timeoutNanos;
   private long quacked = -1;
   private long progressNanos;
@@ -31,8 +33,9 @@ public final class StallMonitor {
   /**
    * @param timeout how long a stall may last before the task fails; zero means forever
    */
-  public StallMonitor(String link, Duration timeout) {
-    this.link = link;
+  public StallMonitor(Link link, Duration timeout) {
+    this.link = link.id();
+    this.votes = link.sending().thresholds().r() > 0;
     this.timeoutNanos = timeout.toNanos();
   }
 
@@ -66,11 +69,16 @@ public final class StallMonitor {
     return nowNanos - progressNanos < FIRST_WARNING_DELAY.toNanos() ? null : cause(sender);
   }
 
-  private static String cause(Sender sender) {
+  private String cause(Sender sender) {
+    String vote =
+        (". Receivers also wait until enough senders agree on entry %d. Check that the other senders"
+                + " and their sources run, and whether their logs differ there or end before it")
+            .formatted(quacked + 1);
     return Objects.requireNonNullElse(
         sender.connectivityProblem(),
         "too few receivers acknowledge entries, although enough are connected. Check their tasks,"
-            + " and that they reach each other");
+            + " and that they reach each other"
+            + (votes ? vote : ""));
   }
 
   private void progress(long reached, long nowNanos) {

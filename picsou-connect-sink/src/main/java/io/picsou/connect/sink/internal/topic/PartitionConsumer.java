@@ -178,7 +178,7 @@ public final class PartitionConsumer {
   }
 
   /** Seeks to an offset, but not into the records of an earlier link. */
-  void seek(long offset) {
+  public void seek(long offset) {
     end.onSeek();
     pendingSeek = filter.onSeek(offset);
     if (unansweredSinceNanos == null) {

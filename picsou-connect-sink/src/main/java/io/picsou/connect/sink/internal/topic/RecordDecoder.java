@@ -6,6 +6,7 @@ import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Header;
+import io.picsou.core.vouch.LogFingerprint;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,6 +27,11 @@ public final class RecordDecoder {
 
   private final RsmIdValidator rsmValidator;
   private ByteBuffer block = ByteBuffer.allocate(0);
+
+  /** The last fingerprint and its text. Nearly all records of a log have the same. */
+  private LogFingerprint fingerprint = LogFingerprint.UNKNOWN;
+
+  private String fingerprintText = fingerprint.toString();
 
   /**
    * @param rsm the state machine ID that the records must have; if it is empty, the first record
@@ -87,6 +93,28 @@ public final class RecordDecoder {
           record, "is larger than an entry may be, " + EntryCodec.MAX_ENTRY_BYTES + " bytes");
     }
     return entry;
+  }
+
+  /**
+   * Returns the fingerprint of a record's log, which is unknown unless that is a log file.
+   *
+   * @throws ConnectException if the header is invalid
+   */
+  public LogFingerprint fingerprint(SinkRecord record) {
+    var header = record.headers().lastWithName(LogFingerprint.HEADER);
+    if (header == null) {
+      return LogFingerprint.UNKNOWN;
+    }
+    String text = String.valueOf(header.value());
+    if (!text.equals(fingerprintText)) {
+      try {
+        fingerprint = LogFingerprint.parse(text);
+      } catch (IllegalArgumentException e) {
+        throw invalid(record, "has an invalid header " + header.key() + ": " + e.getMessage());
+      }
+      fingerprintText = text;
+    }
+    return fingerprint;
   }
 
   /** Identifies a record in a message by its topic, partition and offset. */

@@ -1,6 +1,7 @@
 package io.picsou.connect.source.internal.link;
 
 import io.picsou.core.entry.Frame;
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.metrics.MetricGroup;
@@ -22,6 +23,11 @@ public interface Receiver extends AutoCloseable {
   void durable(long sequence);
 
   boolean hasMetSender();
+
+  /** Returns the fingerprint of the log that all entries polled so far belong to. */
+  default LogFingerprint fingerprint() {
+    return LogFingerprint.UNKNOWN;
+  }
 
   Throwable failure();
 
@@ -53,6 +59,11 @@ public interface Receiver extends AutoCloseable {
       @Override
       public boolean hasMetSender() {
         return endpoint.hasMetSender();
+      }
+
+      @Override
+      public LogFingerprint fingerprint() {
+        return endpoint.fingerprint();
       }
 
       @Override

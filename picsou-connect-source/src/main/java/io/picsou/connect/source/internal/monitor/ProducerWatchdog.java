@@ -94,7 +94,7 @@ public final class ProducerWatchdog implements AutoCloseable {
         "partition %d of topic %s".formatted(partition, settings.get(RecordSettings.TOPIC));
     this.metrics = new StallMetrics(settings, partition, SourceTaskContext.class, context);
     this.probe = probe;
-    this.hasTransformations = !settings.getOrDefault("transforms", "").isBlank();
+    this.hasTransformations = RecordSettings.hasTransformations(settings);
     this.worker = new WorkerThread(inspection);
     this.stallNanos = STALL_THRESHOLD.plus(transactionInterval(settings)).toNanos();
   }

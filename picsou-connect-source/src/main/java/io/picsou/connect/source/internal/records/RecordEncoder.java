@@ -7,6 +7,7 @@ import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Frames;
 import io.picsou.core.entry.Header;
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.rsm.etcd.internal.history.LogActivity;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -53,6 +54,11 @@ public final class RecordEncoder {
   /** The headers that all records share. Each header is immutable. */
   private final ConnectHeaders commonHeaders = new ConnectHeaders();
 
+  /** Whether the records may carry a fingerprint. */
+  private final boolean identifiesLog;
+
+  private LogFingerprint fingerprint = LogFingerprint.UNKNOWN;
+
   private final OffsetLink offsetLink;
   private final Map<String, String> sourcePartition;
 
@@ -69,6 +75,7 @@ public final class RecordEncoder {
     if (link != null) {
       commonHeaders.addString(RecordSettings.LINK_HEADER, link);
     }
+    this.identifiesLog = !RecordSettings.hasTransformations(config.originals());
     this.sourcePartition = OffsetFormat.partition(rsm, replica);
     this.packedBytes = config.getBoolean(RecordSettings.PACKED) ? maxPackedBytes : NOT_PACKED;
   }
@@ -97,6 +104,15 @@ public final class RecordEncoder {
       records.get(0).headers().addString(EntryHeaders.GAP, Long.toString(before));
     }
     return records;
+  }
+
+  /** Sets the fingerprint of the following records. */
+  public void identifyLog(LogFingerprint grown) {
+    if (identifiesLog && !grown.equals(fingerprint)) {
+      fingerprint = grown;
+      commonHeaders.remove(LogFingerprint.HEADER);
+      commonHeaders.addString(LogFingerprint.HEADER, grown.toString());
+    }
   }
 
   /** See {@link LogActivity#lastActive}. */

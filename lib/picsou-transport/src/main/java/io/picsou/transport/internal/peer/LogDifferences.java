@@ -1,0 +1,132 @@
+package io.picsou.transport.internal.peer;
+
+import io.picsou.core.cluster.Link;
+import io.picsou.core.protocol.Evidence;
+import io.picsou.core.protocol.Peer;
+import io.picsou.core.protocol.internal.Dispute;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reports the replicas whose logs differ, as a receiver sees them, with a warning and as metrics.
+ * The driver thread updates it, and any thread may read the metrics.
+ */
+public final class LogDifferences {
+  /**
+   * What is known about one replica's log. The component names are metric names.
+   *
+   * @param differingEntry an entry near the first difference, or 0 if none is known
+   * @param difference the finding and its remedy, or an empty string
+   */
+  public record Finding(long differingEntry, String difference) {
+    private static final Finding NONE = new Finding(0, "");
+  }
+
+  private static final Logger LOG = LoggerFactory.getLogger(LogDifferences.class);
+  private static final String REPAIR =
+      "Compare the senders' logs there, and see docs/troubleshooting.md#the-replicas-logs-differ";
+
+  private final Link link;
+  private final Map<Peer, Finding> findings = new ConcurrentHashMap<>();
+
+  /** The findings of the current dispute. They end with it. */
+  private volatile Map<Peer, Finding> disputed = Map.of();
+
+  LogDifferences(Link link) {
+    this.link = link;
+  }
+
+  /** Reports a violation if it shows that logs differ, and returns whether it does. */
+  public boolean onEvidence(Evidence evidence) {
+    Evidence.Rule rule = evidence.rule();
+    if (rule != Evidence.Rule.FORGED_ENTRY && rule != Evidence.Rule.EQUIVOCATION) {
+      return false;
+    }
+    Peer peer = evidence.peer();
+    long entry = evidence.sequence();
+    if (isFirst(peer, entry)) {
+      report(peer, entry, describe(evidence));
+    }
+    return true;
+  }
+
+  private String describe(Evidence evidence) {
+    if (link.sending().thresholds().r() > 0) {
+      return ("The log of %s of link %s differs from the other senders' logs near entry %d (%s). It"
+              + " is outvoted, so the copies are correct, but the link may stop if another sender"
+              + " fails. %s")
+          .formatted(evidence.peer(), link.id(), evidence.sequence(), evidence.rule(), REPAIR);
+    }
+    return ("The senders' logs of link %s differ: %s has sent another entry %d than the one that"
+            + " arrived first (%s). The link does not vote, so the copies may be wrong. %s")
+        .formatted(link.id(), evidence.peer(), evidence.sequence(), evidence.rule(), REPAIR);
+  }
+
+  /**
+   * Reports a replica that was refused because of its fingerprint, and returns the reason.
+   *
+   * @param entry the last entry that may be the first to differ
+   * @param where the same in words
+   */
+  String onRefused(Peer peer, long entry, String where) {
+    String reason =
+        ("The log of %s of link %s differs from the receiver's log %s, so that replica is refused."
+                + " Either its log was changed or replaced, or it belongs to another link with the"
+                + " same picsou.link.id. See docs/troubleshooting.md#another-log")
+            .formatted(peer, link.id(), where);
+    if (isFirst(peer, entry)) {
+      report(peer, entry, reason);
+    }
+    return reason;
+  }
+
+  /** Runs are verified in any order, so an earlier difference can be found after a later one. */
+  private boolean isFirst(Peer peer, long entry) {
+    Finding known = findings.get(peer);
+    return known == null || entry < known.differingEntry();
+  }
+
+  /** Logs only a replica's first finding, because a Byzantine one can cause any number. */
+  private void report(Peer peer, long entry, String text) {
+    if (findings.put(peer, new Finding(entry, text)) == null) {
+      LOG.warn("{}", text);
+    }
+  }
+
+  /** Reports the dispute that has stopped delivery, or null if there is none. */
+  public void onDispute(Dispute dispute) {
+    if (dispute == null) {
+      disputed = Map.of();
+      return;
+    }
+    List<Peer> senders = dispute.senders().stream().map(Peer::sender).toList();
+    String text =
+        ("Link %s has stopped at entry %d, because the logs of %s differ there, and too few senders"
+                + " agree to outvote the others. Start any sender that is down. %s")
+            .formatted(
+                link.id(),
+                dispute.sequence(),
+                senders.stream().map(Peer::toString).collect(Collectors.joining(" and ")),
+                REPAIR);
+    Finding finding = new Finding(dispute.sequence(), text);
+    if (!disputed.containsValue(finding)) {
+      LOG.warn("{}", text);
+      disputed = senders.stream().collect(Collectors.toMap(peer -> peer, peer -> finding));
+    }
+  }
+
+  /**
+   * Forgets what is known about a replica that has restarted, because it may have been repaired.
+   */
+  void onRestart(Peer peer) {
+    findings.remove(peer);
+  }
+
+  public Finding of(Peer peer) {
+    return disputed.getOrDefault(peer, findings.getOrDefault(peer, Finding.NONE));
+  }
+}

@@ -1,0 +1,164 @@
+package io.picsou.transport;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.picsou.core.cluster.Cluster;
+import io.picsou.core.cluster.Link;
+import io.picsou.core.cluster.Thresholds;
+import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.Frame;
+import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.transport.endpoint.ReceiverEndpoint;
+import io.picsou.transport.endpoint.SenderEndpoint;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What one receiver delivers and reports if the logs of its three senders differ. */
+@Timeout(120)
+class DifferingLogsIT {
+  private static final int LINES = 3_000;
+  private static final List<String> LOG =
+      IntStream.rangeClosed(1, LINES).mapToObj(k -> "order " + k).toList();
+
+  private final List<SenderEndpoint> senders = new ArrayList<>();
+  private final List<String> delivered = new ArrayList<>();
+  private Link link;
+  private ReceiverEndpoint receiver;
+
+  @AfterEach
+  void close() {
+    senders.forEach(SenderEndpoint::close);
+    receiver.close();
+  }
+
+  private void startReceiver(long r) {
+    Link plain = Loopback.link("differing", 3, 1);
+    Cluster sending =
+        new Cluster(plain.sending().id(), 0, plain.sending().replicas(), new Thresholds(1, r));
+    link = new Link(plain.id(), sending, plain.receiving());
+    receiver = ReceiverEndpoint.open(link, 0, Loopback.options(), 0);
+  }
+
+  private static Frame frame(List<String> log) {
+    return Frame.of(
+        IntStream.range(0, log.size())
+            .mapToObj(i -> Entry.of(i + 1, log.get(i).getBytes(UTF_8)))
+            .toList());
+  }
+
+  private static LogFingerprint fingerprint(List<String> log) {
+    LogFingerprint.Builder builder = new LogFingerprint.Builder();
+    builder.add(frame(log));
+    return builder.build();
+  }
+
+  private SenderEndpoint open(int replica) {
+    SenderEndpoint sender = SenderEndpoint.open(link, replica, Loopback.options(), 0);
+    senders.add(sender);
+    return sender;
+  }
+
+  private static void send(SenderEndpoint sender, List<String> log) throws InterruptedException {
+    sender.identifyLog(fingerprint(log));
+    assertThat(sender.offer(frame(log), Loopback.WAIT)).isTrue();
+  }
+
+  private static List<String> changed(int line) {
+    List<String> log = new ArrayList<>(LOG);
+    log.set(line - 1, "changed");
+    return log;
+  }
+
+  private List<String> delivered() throws InterruptedException {
+    for (Frame frame = receiver.poll(Duration.ZERO);
+        frame != null;
+        frame = receiver.poll(Duration.ZERO)) {
+      frame.entries().forEach(entry -> delivered.add(new String(entry.payload(), UTF_8)));
+    }
+    return delivered;
+  }
+
+  private Map<String, Object> metrics(int sender) {
+    return receiver.metrics().stream()
+        .filter(group -> ("sender-" + sender).equals(group.tags().get("peer")))
+        .findFirst()
+        .orElseThrow()
+        .values();
+  }
+
+  private void awaitDifference(int sender, String... parts) {
+    Loopback.await()
+        .untilAsserted(
+            () -> assertThat((String) metrics(sender).get("Difference")).contains(parts));
+  }
+
+  private void awaitDelivered(List<String> expected) {
+    Loopback.await().untilAsserted(() -> assertThat(delivered()).isEqualTo(expected));
+  }
+
+  @Test
+  void twoSendersOutvoteTheThirdUntilItRestarts() throws Exception {
+    startReceiver(1);
+    SenderEndpoint differing = open(1);
+    send(differing, changed(2_000));
+    send(open(0), LOG);
+    send(open(2), LOG);
+
+    awaitDelivered(LOG);
+    awaitDifference(1, "The log of sender 1 of link differing", "outvoted");
+    assertThat((long) metrics(1).get("DifferingEntry")).isBetween(2_000L - 255, 2_000L);
+    assertThat(List.of(metrics(0), metrics(2)))
+        .allMatch(each -> each.get("DifferingEntry").equals(0L));
+
+    differing.close();
+    open(1);
+    Loopback.await().until(() -> metrics(1).get("DifferingEntry").equals(0L));
+  }
+
+  @Test
+  void withoutAMajorityTheLinkStopsAtTheDifferenceAndSaysWhy() throws Exception {
+    startReceiver(1);
+    send(open(1), changed(700));
+    send(open(2), LOG);
+
+    awaitDifference(1, "has stopped at entry 700", "sender 1 and sender 2");
+    awaitDelivered(LOG.subList(0, 699));
+
+    send(open(0), LOG);
+    awaitDelivered(LOG);
+    awaitDifference(1, "outvoted");
+    assertThat(metrics(2)).containsEntry("DifferingEntry", 0L);
+  }
+
+  @Test
+  void eachSenderMayDifferInAnotherEntry() throws Exception {
+    startReceiver(1);
+    for (int sender = 0; sender < 3; sender++) {
+      send(open(sender), changed(300 + 1_000 * sender));
+    }
+
+    awaitDelivered(LOG);
+  }
+
+  @Test
+  void aSenderOfAnotherLogIsRefusedEvenIfItIsAlreadyConnected() throws Exception {
+    startReceiver(0);
+    SenderEndpoint other = open(1);
+    Loopback.awaitConnected(other, 1);
+    send(open(0), LOG.subList(0, 100));
+    awaitDelivered(LOG.subList(0, 100));
+
+    send(other, changed(10));
+    awaitDifference(1, "within the first 16 entries", "is refused");
+    Loopback.await().until(() -> other.status().contains("refused: The log of sender 1"));
+    assertThat(delivered()).hasSize(100);
+    assertThat(receiver.fingerprint()).isEqualTo(fingerprint(LOG.subList(0, 100)));
+  }
+}

@@ -1,0 +1,32 @@
+package io.picsou.transport.internal.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.picsou.core.protocol.Evidence;
+import io.picsou.core.protocol.Peer;
+import io.picsou.transport.Loopback;
+import org.junit.jupiter.api.Test;
+
+class LogDifferencesTest {
+  private static final Peer SENDER = Peer.sender(2);
+
+  private final LogDifferences differences = new LogDifferences(Loopback.link("orders", 3, 1));
+
+  @Test
+  void aLinkWithoutAVoteReportsTheEarliestEntryThatHasArrivedInTwoForms() {
+    for (long entry : new long[] {900, 700, 800}) {
+      assertThat(differences.onEvidence(new Evidence(SENDER, Evidence.Rule.EQUIVOCATION, entry)))
+          .isTrue();
+    }
+
+    assertThat(differences.of(SENDER).differingEntry()).isEqualTo(700);
+    assertThat(differences.of(SENDER).difference())
+        .contains("link orders", "sender 2 has sent another entry 700", "the copies may be wrong");
+  }
+
+  @Test
+  void otherViolationsSayNothingAboutALog() {
+    assertThat(differences.onEvidence(new Evidence(SENDER, Evidence.Rule.FLOOD, 1))).isFalse();
+    assertThat(differences.of(SENDER).differingEntry()).isZero();
+  }
+}

@@ -1,0 +1,184 @@
+package io.picsou.connect.sink;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.Frame;
+import io.picsou.core.vouch.LogFingerprint;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.function.LongFunction;
+import org.apache.kafka.connect.sink.SinkRecord;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** A partition repeats sequence numbers, because a source without an offset has read a file. */
+class AnotherLogTest {
+  private static final LongFunction<String> ORDERS = k -> "order " + k;
+  private static final LongFunction<String> INVOICES = k -> "invoice " + k;
+
+  /** It has the fingerprint of the orders, and one line in ten of their later ones. */
+  private static final LongFunction<String> RESTORED =
+      k -> k <= 1_100 || k % 10 == 0 ? ORDERS.apply(k) : "restored " + k;
+
+  private final Map<String, String> settings =
+      new HashMap<>(
+          Map.of(
+              "topics", "log",
+              "picsou.link.id", "a-b",
+              "picsou.sending.cluster", "a",
+              "picsou.sending.replicas", "0,1,2",
+              "picsou.receiving.cluster", "b",
+              "picsou.receiving.replicas", "0@localhost:7100",
+              "picsou.replica.id", "0"));
+  private final FakeWorker worker = new FakeWorker();
+  private FakeSender sender;
+
+  private void startSender(boolean sharesConnector) {
+    sender = new FakeSender();
+    worker.run(
+        new PicsouSinkTask(
+            (link, quorum, after) -> sender.openedAt(after), () -> 0, sharesConnector),
+        settings);
+  }
+
+  /** Appends what a source writes for some lines of a file. */
+  private void append(LongFunction<String> file, long first, long last) {
+    LogFingerprint.Builder fingerprint = new LogFingerprint.Builder();
+    for (long k = 1; k <= last; k++) {
+      Entry entry = Entry.of(k, file.apply(k).getBytes(UTF_8));
+      fingerprint.add(Frame.of(List.of(entry)));
+      if (k >= first) {
+        long offset = worker.topic.isEmpty() ? 0 : worker.topic.lastKey() + 1;
+        SinkRecord record = FakeWorker.record(offset, entry);
+        record.headers().addString(LogFingerprint.HEADER, fingerprint.build().toString());
+        worker.topic.put(offset, record);
+      }
+    }
+  }
+
+  private void sendAndCommit(int rounds) {
+    for (int i = 0; i < rounds; i++) {
+      worker.round();
+      sender.quacked = sender.offered;
+      worker.commit();
+    }
+  }
+
+  @Test
+  void aSenderFinishesTheOldLogAndThenFails() {
+    append(ORDERS, 1, 100);
+    append(INVOICES, 1, 300);
+    startSender(false);
+    worker.rounds(3);
+    assertThat(sender.offered).isEqualTo(100);
+    assertThat(sender.fingerprint.length()).isEqualTo(4);
+
+    sender.quacked = 100;
+    assertThatThrownBy(worker::round)
+        .hasMessageContainingAll("Record log-0@100 belongs to another log", "differ in entry 1.");
+  }
+
+  @Test
+  void aRestartedSenderFindsTheOldLogBeforeItsPosition() {
+    append(ORDERS, 1, 1_500);
+    startSender(false);
+    sendAndCommit(4);
+    append(RESTORED, 1, 2_000);
+
+    startSender(false);
+    assertThatThrownBy(() -> sendAndCommit(10)).hasMessageContaining("differ in entry 1437");
+    assertThat(sender.offered).isLessThan(1_500);
+  }
+
+  @Test
+  void aResetOfTheSameLogContinues() {
+    append(ORDERS, 1, 1_500);
+    startSender(false);
+    sendAndCommit(4);
+    append(ORDERS, 1, 1_600);
+
+    startSender(false);
+    sendAndCommit(10);
+    assertThat(sender.offered).isEqualTo(1_600);
+    assertThat(worker.committed).isEqualTo(3_100);
+  }
+
+  @Test
+  void transformationsMayRewriteEntries() {
+    settings.put("transforms", "mask");
+    append(ORDERS, 1, 100);
+    append(INVOICES, 1, 300);
+    startSender(false);
+    sendAndCommit(3);
+
+    assertThat(sender.offered).isEqualTo(300);
+    assertThat(sender.fingerprint).isEqualTo(LogFingerprint.UNKNOWN);
+  }
+
+  /** The source writes in random portions and repeats some, and the sender restarts at random. */
+  @Test
+  void noRestartLetsANewEntryOfAnotherLogPass() {
+    for (int seed = 0; seed < 60; seed++) {
+      Random random = new Random(seed);
+      LongFunction<String> next = List.of(ORDERS, INVOICES, RESTORED).get(seed % 3);
+      worker.topic.clear();
+      worker.committed = 0;
+      worker.batch = 50 + random.nextInt(500);
+      startSender(true);
+      write(ORDERS, 1_500, random);
+      long highest = write(next, 2_000, random);
+
+      assertThat(highest).as("seed %d", seed).isLessThanOrEqualTo(seed % 3 == 0 ? 2_000 : 1_500);
+      assertThat(highest == 2_000).as("seed %d", seed).isEqualTo(seed % 3 == 0);
+      assertThat(worker.paused).as("seed %d", seed).isEqualTo(seed % 3 != 0);
+    }
+  }
+
+  /** Writes a whole file to the topic, and returns the highest entry that a sender was offered. */
+  private long write(LongFunction<String> file, long lines, Random random) {
+    long highest = 0;
+    for (long written = 0; written < lines; ) {
+      long first = 1 + (random.nextInt(4) == 0 ? random.nextLong(written + 1) : written);
+      written = Math.min(lines, written + 1 + random.nextInt(600));
+      append(file, first, written);
+      for (int step = 0; step < 3; step++) {
+        if (random.nextInt(3) == 0) {
+          startSender(true);
+        }
+        sendAndCommit(random.nextInt(4));
+        highest = Math.max(highest, sender.offered);
+      }
+    }
+    sendAndCommit(200);
+    return Math.max(highest, sender.offered);
+  }
+
+  @Test
+  void aWriterRefusesNewEntriesOfAnotherLogWithoutSeeingARepeat(@TempDir Path directory)
+      throws Exception {
+    Path copy = directory.resolve("b.txt");
+    Map<String, String> writer =
+        Map.of("topics", "log", "file.path", copy.toString(), "file.format", "lines");
+    append(ORDERS, 1, 100);
+    FileSinkTask first = new FileSinkTask();
+    worker.run(first, writer);
+    worker.round();
+    worker.commit();
+    first.stop();
+    worker.topic.headMap(99L).clear();
+    append(INVOICES, 101, 200);
+
+    FileSinkTask second = new FileSinkTask();
+    worker.run(second, writer);
+    assertThatThrownBy(() -> worker.rounds(5)).hasMessageContaining("is a copy of another log");
+    second.stop();
+    assertThat(Files.readAllLines(copy)).hasSize(100);
+  }
+}
