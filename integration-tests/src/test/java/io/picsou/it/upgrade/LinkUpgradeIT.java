@@ -23,24 +23,26 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A link of {@code picsou run} processes, with the {@link PreviousRelease} and the current one on
- * both sides. The replicas a0 to a2 send, and b0 to b2 receive.
+ * both sides. The replicas a0, a1 and so on send, and b0, b1 and so on receive.
  */
 @Tag("slow")
 @Tag("ci")
 class LinkUpgradeIT {
   private static final Path WORK = TestFiles.workDirectory(LinkUpgradeIT.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
-  private static final int REPLICAS = 3;
   private static final int ENTRIES_PER_STEP = 500;
   private static final List<Integer> SIZES = List.of(50, 50, 50, 200, 1_800, 1_800, 9_000, 100_000);
 
-  private final List<Integer> ports = LocalPorts.next(REPLICAS);
   private final Map<String, PicsouProcess> running = new TreeMap<>();
   private final Random random = new Random(1);
+  private int replicas;
+  private List<Integer> ports;
+  private Path work;
   private long sequence;
 
   @AfterEach
@@ -48,20 +50,26 @@ class LinkUpgradeIT {
     running.values().forEach(PicsouProcess::close);
   }
 
-  @Test
-  void mixedReleasesDeliverIdenticalLogsThroughCrashesAndARollingUpgrade() throws Exception {
-    PreviousRelease previous = PreviousRelease.get(WORK);
+  /** Four replicas on each side tolerate a Byzantine one, so their digests must agree too. */
+  @ParameterizedTest(name = "{0} replicas")
+  @ValueSource(ints = {3, 4})
+  void mixedReleasesDeliverIdenticalLogsThroughCrashesAndARollingUpgrade(int size)
+      throws Exception {
+    replicas = size;
+    ports = LocalPorts.next(size);
+    work = Files.createDirectory(WORK.resolve(size + "-replicas"));
+    PreviousRelease previous = PreviousRelease.get(work);
     List<String> old = List.of("b0", "a0", "b2", "a2");
     append();
     for (String replica : old) {
-      running.put(replica, previous.start(WORK, command(replica)));
+      running.put(replica, previous.start(work, command(replica)));
     }
-    for (String replica : List.of("b1", "a1")) {
-      running.put(replica, PicsouProcess.start(WORK, command(replica)));
+    for (String replica : List.of("b1", "a1", "b3", "a3").subList(0, 2 * size - old.size())) {
+      running.put(replica, PicsouProcess.start(work, command(replica)));
     }
     awaitIdenticalLogs("mixed releases");
 
-    // Each side keeps one replica of each release, so every quorum needs both.
+    // Each side keeps replicas of both releases, so every quorum needs both.
     List<String> crashed = List.of("a0", "b2");
     for (String replica : crashed) {
       running.get(replica).close();
@@ -70,14 +78,14 @@ class LinkUpgradeIT {
     append();
     awaitIdenticalLogs("a sender and a receiver are down");
     for (String replica : crashed) {
-      running.put(replica, previous.start(WORK, command(replica)));
+      running.put(replica, previous.start(work, command(replica)));
     }
     awaitIdenticalLogs("both have returned");
 
     for (String replica : old) {
       append();
       running.get(replica).stop();
-      running.put(replica, PicsouProcess.start(WORK, command(replica)));
+      running.put(replica, PicsouProcess.start(work, command(replica)));
       awaitIdenticalLogs(replica + " is upgraded");
     }
     append();
@@ -86,7 +94,7 @@ class LinkUpgradeIT {
     // A task can move back to an old worker during an upgrade.
     for (String replica : List.of("a1", "b1")) {
       running.get(replica).stop();
-      running.put(replica, previous.start(WORK, command(replica)));
+      running.put(replica, previous.start(work, command(replica)));
     }
     append();
     awaitIdenticalLogs("the previous release resumes from the current one's offsets");
@@ -97,7 +105,7 @@ class LinkUpgradeIT {
     for (int i = 0; i < ENTRIES_PER_STEP; i++) {
       entries.add(Entry.of(++sequence, compressible(SIZES.get(random.nextInt(SIZES.size())))));
     }
-    for (int i = 0; i < REPLICAS; i++) {
+    for (int i = 0; i < replicas; i++) {
       try (FileLogAppender appender = FileLogAppender.open(log("a" + i))) {
         appender.append(Frame.of(entries));
         appender.force();
@@ -125,7 +133,7 @@ class LinkUpgradeIT {
   }
 
   private boolean hasCommittedAll(String replica) throws IOException {
-    Path offsets = WORK.resolve(replica + ".offsets");
+    Path offsets = work.resolve(replica + ".offsets");
     return Files.exists(offsets)
         && new ObjectMapper()
             .readTree(offsets.toFile())
@@ -133,14 +141,14 @@ class LinkUpgradeIT {
             .contains(Long.toString(sequence));
   }
 
-  private static Path log(String replica) {
-    return WORK.resolve(replica + ".log");
+  private Path log(String replica) {
+    return work.resolve(replica + ".log");
   }
 
   /** Writes the connectors of a replica, and returns the command that runs them. */
   private List<String> command(String replica) throws IOException {
     String receivers =
-        IntStream.range(0, REPLICAS)
+        IntStream.range(0, replicas)
             .mapToObj(i -> i + "@127.0.0.1:" + ports.get(i))
             .collect(joining(","));
     List<String> link =
@@ -148,7 +156,10 @@ class LinkUpgradeIT {
             "picsou.link.id=a-to-b",
             "picsou.replica.id=" + replica.substring(1),
             "picsou.sending.cluster=a",
-            "picsou.sending.replicas=0,1,2",
+            "picsou.sending.replicas="
+                + IntStream.range(0, replicas).mapToObj(Integer::toString).collect(joining(",")),
+            "picsou.sending.r=" + (replicas - 1) / 3,
+            "picsou.receiving.r=" + (replicas - 1) / 3,
             "picsou.receiving.cluster=b",
             "picsou.receiving.replicas=" + receivers);
     String file = "file.path=" + replica + ".log";
@@ -164,13 +175,12 @@ class LinkUpgradeIT {
     return command;
   }
 
-  private static String connector(String replica, String type, List<String> settings)
-      throws IOException {
+  private String connector(String replica, String type, List<String> settings) throws IOException {
     String name = replica + "-" + type;
     List<String> lines = new ArrayList<>(settings);
     lines.add("name=" + name);
     lines.add("connector.class=io.picsou.connect." + type + "Connector");
     lines.add(type.startsWith("source") ? "topic=log" : "topics=log");
-    return Files.write(WORK.resolve(name + ".properties"), lines).getFileName().toString();
+    return Files.write(work.resolve(name + ".properties"), lines).getFileName().toString();
   }
 }

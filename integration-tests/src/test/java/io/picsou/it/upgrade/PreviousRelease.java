@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Assumptions;
  *     command in {@code lib}
  */
 record PreviousRelease(Path directory) {
-  /** Release 1.5.0. */
-  private static final String COMMIT = "c823fe27f77ac65acc4e8989d2df70cb71327cbf";
+  /** Release 1.6.0. */
+  private static final String COMMIT = "1e1e158d10088e9fbdc1f63ee9edfe88e82ddb18";
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final List<String> PLUGINS =
