@@ -46,7 +46,9 @@ unpack() {
   for package in "$work"/*.deb; do
     dpkg -x "$package" "$work/tree"
   done
+  mkdir -p "$work/tree/usr/bin"
   for program in "${programs[@]}"; do
+    [ ! -e "$work/tree/usr/sbin/$program" ] || ln -sf "../sbin/$program" "$work/tree/usr/bin/"
     { "$work/tree/usr/bin/$program" --version || "$work/tree/usr/bin/$program" version; } >/dev/null 2>&1 ||
       die "the packaged $program does not run on this machine; put one on PATH"
   done

@@ -33,15 +33,17 @@ install_for_test_all() {
     command -v javac >/dev/null || packages+=(default-jdk-headless)
     command -v mvn >/dev/null || packages+=(maven)
     command -v git >/dev/null || packages+=(git)
+    dpkg -s libpopt0 >/dev/null 2>&1 || packages+=(libpopt0) # logrotate needs it.
     [ -z "$(missing "$PATH" ip tc)" ] || packages+=(iproute2)
     [ ${#packages[@]} -eq 0 ] || install_packages "${packages[@]}"
     scripts/install-engine.sh
     scripts/install-newer-etcd.sh >/dev/null
   else
-    require javac mvn etcd etcdctl etcdutl shellcheck git ip tc docker prometheus
+    require javac mvn etcd etcdctl etcdutl shellcheck git ip tc docker prometheus logrotate
   fi
   scripts/install-postgresql.sh >/dev/null
   scripts/install-prometheus.sh >/dev/null
+  scripts/install-logrotate.sh >/dev/null
   scripts/install-kubernetes.sh >/dev/null
 }
 

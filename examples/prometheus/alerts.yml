@@ -3,16 +3,42 @@
 groups:
   - name: picsou
     rules:
-      # The alerts leave out connectors that are known to have another class, and read Connect's metrics under the names of
-      # jmx-exporter.yml, of Strimzi's rules, or the exporter's defaults. The last two may lack the class, so
-      # adapt the patterns if you name the connectors yourself.
+      # The alerts read Connect's metrics under the names of jmx-exporter.yml, of Strimzi's rules, or the exporter's defaults.
+      # A connector is Picsou's if its class says so. Where the rules lack the class, its name or its own metrics do.
+      - record: picsou:connectors
+        expr: >-
+          max by (job, connector) (
+            max_over_time(kafka_connect_connector_connector_class{connector_class=~"io.picsou.*"}[1h])
+            or label_replace(max_over_time(picsou_position_replicas[1d]), "connector", "$1", "name", "(.+)")
+            or kafka_connect_connector_status{connector=~".*(etcd|picsou)-(source|sink)"}
+            or kafka_connect_worker_connector_failed_task_count{connector=~".*(etcd|picsou)-(source|sink)"}
+            or kafka_connect_connect_worker_metrics_connector_failed_task_count{connector=~".*(etcd|picsou)-(source|sink)"})
       - record: picsou:other_connectors
         expr: max by (job, connector) (max_over_time(kafka_connect_connector_connector_class{connector_class!~"io.picsou.*"}[1h]))
       - record: picsou:running_tasks
         expr: >-
           sum by (job, connector) (kafka_connect_running_tasks
-            or kafka_connect_worker_connector_running_task_count{connector=~".*(etcd|picsou)-(source|sink)"}
-            or kafka_connect_connect_worker_metrics_connector_running_task_count{connector=~".*(etcd|picsou)-(source|sink)"})
+            or ((kafka_connect_worker_connector_running_task_count or kafka_connect_connect_worker_metrics_connector_running_task_count)
+              and on (job, connector) picsou:connectors))
+
+      # The median, because one replica's log may have an extra entry.
+      - record: picsou:topic_entry
+        expr: quantile by (job, role, log, topic) (0.5, picsou_position_entry{role=~"reader|receiver"})
+
+      # The cases are: a sink is behind its topic's source; the receivers are behind the readers; a topic has no sink; a topic
+      # has no source; and a writer lacks replicas. Only the second needs the metrics of both sites.
+      - alert: PicsouCopyBehind
+        expr: >-
+          min by (job, topic) (picsou_position_entry{role=~"sender|writer"} >= 0) < max by (job, topic) (picsou:topic_entry offset 30s)
+          or min by (job, topic) (picsou_position_entry{role="receiver"}
+            < on (job, log) group_left min by (job, log) (picsou:topic_entry{role="reader"} offset 30s))
+          or (max by (job, topic) (picsou:topic_entry) > 0 unless on (job, topic) picsou_position_entry{role=~"sender|writer"})
+          or (count by (job, topic) (picsou_position_entry{role=~"sender|writer"}) unless on (job, topic) picsou:topic_entry)
+          or (count by (job, topic) (picsou_position_replicas > 0) < max by (job, topic) (picsou_position_replicas))
+        for: 5m
+        annotations:
+          summary: "A copy is behind its log, or a connector is missing, at topic {{ $labels.topic }}. Run picsou status."
+          runbook: "docs/monitoring.md#picsoucopybehind"
 
       # An unknown age is NaN, for which every comparison is false.
       - alert: PicsouCopyOld
@@ -37,8 +63,9 @@ groups:
 
       - alert: PicsouConnectorFailed
         expr: >-
-          (kafka_connect_failed_tasks or kafka_connect_worker_connector_failed_task_count{connector=~".*(etcd|picsou)-(source|sink)"}
-            or kafka_connect_connect_worker_metrics_connector_failed_task_count{connector=~".*(etcd|picsou)-(source|sink)"}) > 0
+          (kafka_connect_failed_tasks
+            or ((kafka_connect_worker_connector_failed_task_count or kafka_connect_connect_worker_metrics_connector_failed_task_count)
+              and on (job, connector) picsou:connectors)) > 0
           unless on (job, connector) picsou:other_connectors
         for: 1m
         annotations:
@@ -61,7 +88,7 @@ groups:
       # Also for a connector that is stopped or paused.
       - alert: PicsouConnectorNotRunning
         expr: >-
-          max by (connector) (kafka_connect_connector_status{connector=~".*(etcd|picsou)-(source|sink)"}
+          max by (connector) ((kafka_connect_connector_status and on (job, connector) picsou:connectors)
             unless on (job, connector) picsou:other_connectors)
           unless sum by (connector) (picsou:running_tasks) > 0
         for: 5m

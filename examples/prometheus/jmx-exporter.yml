@@ -49,6 +49,17 @@ rules:
       link: $2
       replica: $3
       peer: $4
+  - pattern: 'io.picsou<type=(position), role="(\w+)", name="(.*)", log="(.*)", topic="(.*)", partition=(\d+)><>(entry|replicas): .*'
+    cache: true
+    attrNameSnakeCase: true
+    name: picsou_$1_$7
+    type: GAUGE
+    labels:
+      role: $2
+      name: $3
+      log: $4
+      topic: $5
+      partition: $6
   # End of the generated rules.
 
   # Metrics that your own code adds to a task.

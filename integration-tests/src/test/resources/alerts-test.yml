@@ -109,3 +109,117 @@ tests:
             exp_annotations:
               summary: The log of sender-1 of link l differs from that of another replica near entry 1000001.
               runbook: docs/monitoring.md#picsoureplicadiffers
+
+  - name: A quiet link is complete, although one log has an extra line, and a sender has read no record.
+    interval: 1m
+    input_series:
+      - {series: 'picsou_position_entry{job="j", role="reader", name="reader", log="orders", topic="a", partition="0"}', values: 9x20}
+      - {series: 'picsou_position_entry{job="j", role="reader", name="reader", log="orders", topic="a", partition="1"}', values: 10x20}
+      - {series: 'picsou_position_entry{job="j", role="reader", name="reader", log="orders", topic="a", partition="2"}', values: 9x20}
+      - {series: 'picsou_position_entry{job="j", role="sender", name="sender", log="orders", topic="a", partition="0"}', values: 9x20}
+      - {series: 'picsou_position_entry{job="j", role="sender", name="sender", log="orders", topic="a", partition="1"}', values: NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN}
+      - {series: 'picsou_position_entry{job="j", role="receiver", name="receiver", log="orders", topic="b", partition="0"}', values: 9x20}
+      - {series: 'picsou_position_entry{job="j", role="writer", name="writer", log="", topic="b", partition="0"}', values: 9x20}
+    promql_expr_test:
+      - expr: count by (alertname, topic) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples: []
+
+  - name: A busy link keeps up.
+    interval: 1m
+    input_series:
+      - {series: 'picsou_position_entry{job="j", role="reader", name="reader", log="orders", topic="a", partition="0"}', values: 50+600x20}
+      - {series: 'picsou_position_entry{job="j", role="sender", name="sender", log="orders", topic="a", partition="0"}', values: 50+600x20}
+      - {series: 'picsou_position_entry{job="j", role="receiver", name="receiver", log="orders", topic="b", partition="0"}', values: 50+600x20}
+      - {series: 'picsou_position_entry{job="j", role="writer", name="writer", log="", topic="b", partition="0"}', values: 50+600x20}
+    promql_expr_test:
+      - expr: count by (alertname, topic) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples: []
+
+  - name: One copy of a quiet log lacks its last line.
+    interval: 1m
+    input_series:
+      - {series: 'picsou_position_entry{job="j", role="reader", name="reader", log="orders", topic="a", partition="0"}', values: 9x20}
+      - {series: 'picsou_position_entry{job="j", role="sender", name="sender", log="orders", topic="a", partition="0"}', values: 9x20}
+      - {series: 'picsou_position_entry{job="j", role="receiver", name="receiver", log="orders", topic="b", partition="0"}', values: 9x20}
+      - {series: 'picsou_position_entry{job="j", role="receiver", name="receiver", log="orders", topic="b", partition="1"}', values: 9x20}
+      - {series: 'picsou_position_entry{job="j", role="writer", name="writer", log="", topic="b", partition="0"}', values: 9x20}
+      - {series: 'picsou_position_entry{job="j", role="writer", name="writer", log="", topic="b", partition="1"}', values: 8x20}
+    promql_expr_test:
+      - expr: count by (alertname, topic) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - {labels: '{alertname="PicsouCopyBehind", topic="b"}', value: 1}
+
+  - name: Retention has deleted lines before a sender has read any.
+    interval: 1m
+    input_series:
+      - {series: 'picsou_position_entry{job="j", role="reader", name="reader", log="orders", topic="a", partition="0"}', values: 9x20}
+      - {series: 'picsou_position_entry{job="j", role="sender", name="sender", log="orders", topic="a", partition="0"}', values: NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN NaN}
+      - {series: 'picsou_position_entry{job="j", role="receiver", name="receiver", log="orders", topic="b", partition="0"}', values: 5x20}
+      - {series: 'picsou_position_entry{job="j", role="writer", name="writer", log="", topic="b", partition="0"}', values: 5x20}
+    promql_expr_test:
+      - expr: count by (alertname, topic) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - {labels: '{alertname="PicsouCopyBehind", topic="b"}', value: 1}
+
+  - name: The reader is stopped.
+    interval: 1m
+    input_series:
+      - {series: 'picsou_position_entry{job="j", role="reader", name="reader", log="orders", topic="a", partition="0"}', values: 9x5 stale}
+      - {series: 'picsou_position_entry{job="j", role="sender", name="sender", log="orders", topic="a", partition="0"}', values: 9x20}
+      - {series: 'picsou_position_entry{job="j", role="receiver", name="receiver", log="orders", topic="b", partition="0"}', values: 9x20}
+      - {series: 'picsou_position_entry{job="j", role="writer", name="writer", log="", topic="b", partition="0"}', values: 9x20}
+    promql_expr_test:
+      - expr: count by (alertname, topic) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - {labels: '{alertname="PicsouCopyBehind", topic="a"}', value: 1}
+
+  - name: The sender reads another topic, and this Prometheus sees only A's site.
+    interval: 1m
+    input_series:
+      - {series: 'picsou_position_entry{job="j", role="reader", name="reader", log="orders", topic="a", partition="0"}', values: 9x20}
+    promql_expr_test:
+      - expr: count by (alertname, topic) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - {labels: '{alertname="PicsouCopyBehind", topic="a"}', value: 1}
+
+  - name: This Prometheus sees only B's site, which is healthy.
+    interval: 1m
+    input_series:
+      - {series: 'picsou_position_entry{job="j", role="receiver", name="receiver", log="orders", topic="b", partition="0"}', values: 9x20}
+      - {series: 'picsou_position_entry{job="j", role="writer", name="writer", log="", topic="b", partition="0"}', values: 9x20}
+    promql_expr_test:
+      - expr: count by (alertname, topic) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples: []
+
+  - name: A writer has more replicas than its topic has partitions.
+    interval: 1m
+    input_series:
+      - {series: 'picsou_position_entry{job="j", role="receiver", name="receiver", log="orders", topic="b", partition="0"}', values: 9x20}
+      - {series: 'picsou_position_entry{job="j", role="writer", name="writer", log="", topic="b", partition="0"}', values: 9x20}
+      - {series: 'picsou_position_replicas{job="j", role="writer", name="writer", topic="b", partition="0"}', values: 2x20}
+    promql_expr_test:
+      - expr: count by (alertname, topic) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - {labels: '{alertname="PicsouCopyBehind", topic="b"}', value: 1}
+
+  - name: A connector of any name is stopped, and another one fails under Strimzi's rules.
+    interval: 1m
+    input_series:
+      - {series: 'kafka_connect_connector_connector_class{job="j", connector="orders", connector_class="io.picsou.connect.source.FileSourceConnector"}', values: 1x20}
+      - {series: 'kafka_connect_connector_status{job="j", connector="orders"}', values: 1x20}
+      - {series: 'picsou_position_replicas{job="j", name="invoices"}', values: 0x3 stale}
+      - {series: 'kafka_connect_worker_connector_failed_task_count{job="j", connector="invoices"}', values: 0x3 1x17}
+    promql_expr_test:
+      - expr: count by (alertname, connector) (ALERTS{alertstate="firing"})
+        eval_time: 18m
+        exp_samples:
+          - {labels: '{alertname="PicsouConnectorNotRunning", connector="orders"}', value: 1}
+          - {labels: '{alertname="PicsouConnectorFailed", connector="invoices"}', value: 1}

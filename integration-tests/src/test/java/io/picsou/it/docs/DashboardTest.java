@@ -113,6 +113,7 @@ class DashboardTest {
         switch (type) {
           case "source", "sink", "stall" -> "connector=\"c\", partition=0";
           case "sender", "receiver" -> "link=\"l\", replica=0";
+          case "position" -> "role=\"writer\", name=\"c\", log=\"\", topic=\"t\", partition=0";
           default -> "link=\"l\", replica=0, peer=receiver-1";
         };
     String name = ExporterRules.snakeCase(metric);

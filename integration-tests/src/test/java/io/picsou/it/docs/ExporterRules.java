@@ -30,12 +30,23 @@ final class ExporterRules {
           "_peer",
           List.of("link=\"(.*)\"", "replica=(\\d+)", "peer=([\\w-]+)"));
 
+  private static final Beans POSITIONS =
+      new Beans(
+          "(position)",
+          "",
+          List.of(
+              "role=\"(\\w+)\"",
+              "name=\"(.*)\"",
+              "log=\"(.*)\"",
+              "topic=\"(.*)\"",
+              "partition=(\\d+)"));
+
   private ExporterRules() {}
 
   /** Returns the exporter's configuration with its generated part replaced. */
   static String update(String file) {
     StringBuilder out = new StringBuilder(file.substring(0, file.indexOf(BEGIN))).append(BEGIN);
-    for (Beans beans : List.of(TASKS, ENDPOINTS, PEERS)) {
+    for (Beans beans : List.of(TASKS, ENDPOINTS, PEERS, POSITIONS)) {
       for (Kind kind : List.of(Kind.GAUGE, Kind.MICROS, Kind.COUNTER)) {
         out.append(rule(beans, kind));
       }

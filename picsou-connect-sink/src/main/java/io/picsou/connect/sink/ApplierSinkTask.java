@@ -6,6 +6,8 @@ import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.config.internal.FailureCode;
 import io.picsou.connect.config.internal.Placement;
 import io.picsou.connect.sink.internal.apply.FailureThrottle;
+import io.picsou.connect.sink.internal.apply.GapPolicy;
+import io.picsou.connect.sink.internal.apply.StoppedReplica;
 import io.picsou.connect.sink.internal.topic.Gap;
 import io.picsou.connect.sink.internal.topic.GapTimer;
 import io.picsou.connect.sink.internal.topic.KnownPosition;
@@ -19,6 +21,7 @@ import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.internal.CopyOfLog;
 import io.picsou.rsm.internal.LockedLogException;
+import io.picsou.transport.internal.metrics.PositionMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -45,8 +48,7 @@ import org.slf4j.LoggerFactory;
  * blocks the worker for long.
  *
  * <p>If the partition lacks the next entry, the task reports a stall until the target has that
- * entry from another replica. Otherwise it resumes at the next snapshot. A paced one can take
- * hours, so a complete standby joins it only when the partition has its end.
+ * entry from another replica, or until its {@link GapPolicy} resumes at a snapshot.
  */
 abstract class ApplierSinkTask extends ReplicaSinkTask {
   private record Unread(Frame entries, SinkRecord record) {}
@@ -71,6 +73,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
 
   private final ConnectorSettings settings;
   private final FailureThrottle throttle = new FailureThrottle();
+  private final FailureThrottle gapWarnings = new FailureThrottle();
   private final GapTimer gapTimer = new GapTimer();
 
   /** The records that have arrived since the target last answered. */
@@ -88,10 +91,13 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   private boolean awaitsSnapshotEnd;
 
   private boolean isEmbedded;
-  private boolean isolatesTargetFailures;
+  private GapPolicy gaps;
 
-  /** Why this replica has stopped while the others of its task continue, or null. */
-  private String stopReason;
+  /** The connector's number of replicas that each have a target of their own, or 0. */
+  private int replicas;
+
+  /** This is null unless the target has failed, and has not recovered since. */
+  private StoppedReplica stopped;
 
   ApplierSinkTask(ConnectorSettings settings) {
     this(settings, System::nanoTime);
@@ -124,29 +130,13 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     return false;
   }
 
-  /** Returns whether other replicas may apply the same log to the target. */
-  boolean sharesTarget() {
-    return false;
-  }
-
-  /** Makes the target's {@code applied} include what other replicas have applied. */
-  void refreshTarget() throws InterruptedException {}
-
   /**
-   * Returns whether entries of a snapshot show that even a complete copy should join it after a
-   * gap.
+   * Returns what to do about entries that the partition lacks. It is called once, when the task
+   * starts.
    */
-  boolean showsReadySnapshot(Frame entries) {
-    return true;
+  GapPolicy newGapPolicy() {
+    return new GapPolicy();
   }
-
-  /** Returns whether the target has a state that its source once had. */
-  boolean hasCompleteCopy() throws InterruptedException {
-    return false;
-  }
-
-  /** Called with each batch while neither another replica nor a snapshot ends a gap. */
-  void onLastingGap() throws InterruptedException {}
 
   /** Returns whether the task may still find its next entry at an earlier offset. */
   private boolean isLookingBack() {
@@ -163,11 +153,30 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   }
 
   /**
-   * Makes a permanent failure of the target a stall of this replica. If it failed the task, the
-   * partition would move to each other task in turn, and stop all replicas.
+   * Sets the connector's number of replicas. With several, a failure of the target is a stall of
+   * this replica. If it failed the task, the partition would move to each other task in turn, and
+   * stop all replicas.
    */
-  final void isolateTargetFailures() {
-    isolatesTargetFailures = true;
+  final void setReplicas(int count) {
+    replicas = count;
+  }
+
+  @Override
+  final int replicas() {
+    return replicas;
+  }
+
+  @Override
+  final PositionMetrics.Role role() {
+    return PositionMetrics.Role.WRITER;
+  }
+
+  /**
+   * A shared target records some entries only with a later change, so its position proves no lag.
+   */
+  @Override
+  final double position() {
+    return gaps.sharesTarget() ? Double.NaN : taskMetrics.durable();
   }
 
   /** Returns the remedy if a failure may be due to where Connect runs the task, or else null. */
@@ -213,6 +222,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   public final void start(Map<String, String> props) {
     config = settings.parse(props);
     isEmbedded = Placement.isEmbedded(props);
+    gaps = newGapPolicy();
     startReading(props, config.getString(RsmSettings.ID));
     prepare(config, decoder.rsm());
   }
@@ -232,16 +242,19 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   @Override
   final void process(Collection<SinkRecord> records) throws InterruptedException {
     context.timeout(POLL_TIMEOUT.toMillis());
-    if (stopReason != null) {
-      stall(stopReason);
+    decode(records);
+    if (isWaitingToRetry()) {
+      stall(stopped.reason());
       return;
     }
-    decode(records);
     try {
       advance();
       afterBatch();
+      checkRecovery();
       publishProgress();
-      throttle.reset();
+      if (stopped == null) {
+        throttle.reset();
+      }
       setPaused(false);
     } catch (SetBackException e) {
       LOG.warn("{}. The task does that automatically", e.getMessage());
@@ -275,28 +288,48 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   }
 
   private void fail(RuntimeException failure) {
-    if (!isolatesTargetFailures) {
+    if (replicas <= 1) {
       throw failure;
     }
-    stopReason =
-        "The replica of %s has stopped until you restart the connector's tasks: %s"
-            .formatted(consumer.partition(), failure.getMessage());
+    String reason =
+        "The replica of %s has stopped, and tries again every %d s: %s"
+            .formatted(
+                consumer.partition(),
+                StoppedReplica.RETRY_INTERVAL.toSeconds(),
+                failure.getMessage());
+    if (stopped == null) {
+      LOG.error("The target of {} has failed", consumer.partition(), failure);
+    }
+    long applied = opened.map(target -> target.applier().applied()).orElse(taskMetrics.durable());
+    stopped = new StoppedReplica(reason, applied, nanoTime.getAsLong());
     try {
       closeDestination();
     } catch (RuntimeException e) {
       LOG.debug("The failed target cannot be closed", e);
     }
-    LOG.error("The target of {} has failed", consumer.partition(), failure);
-    stall(stopReason);
+    stall(reason);
+  }
+
+  /** Ends the stall of a stopped replica once its target has taken a new entry, or lacks none. */
+  private void checkRecovery() {
+    long applied = opened.map(target -> target.applier().applied()).orElse(0L);
+    if (stopped != null && (applied > stopped.applied() || applied >= consumer.highest())) {
+      LOG.info("The replica of {} has resumed", consumer.partition());
+      stopped = null;
+    }
   }
 
   /** Reports a stall at once, and repeats its warning every minute. */
   private void stall(String reason) {
     taskMetrics.setStallReason(reason);
-    setPaused(stopReason != null || hasWaitingEntries());
+    setPaused(isWaitingToRetry() || hasWaitingEntries());
     if (throttle.shouldReport(nanoTime.getAsLong())) {
       LOG.warn("{}", reason);
     }
+  }
+
+  private boolean isWaitingToRetry() {
+    return stopped != null && !stopped.isDue(nanoTime.getAsLong());
   }
 
   private boolean hasWaitingEntries() {
@@ -341,11 +374,11 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     target.keepUp();
     if (cursor == null) {
       cursor =
-          new PartitionCursor(consumer, target.applied() + 1, overlap(), this::showsReadySnapshot);
+          new PartitionCursor(consumer, target.applied() + 1, overlap(), gaps::showsReadySnapshot);
       cursor.rewind();
     } else if (cursor.isSearching()) {
       target.flush(); // Other replicas may wait for entries that this one has deferred.
-      refreshTarget();
+      gaps.refreshTarget();
     }
     if (target instanceof CopyOfLog copy) {
       unread.forEach(each -> copy.requireLog(fingerprint(each.record())));
@@ -375,47 +408,35 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     return comparesRepeats() ? 1 : 0;
   }
 
-  /**
-   * A snapshot leaves the target incomplete for a while, so other replicas get time to supply the
-   * entry first.
-   */
   private void awaitEntry(Gap gap) throws InterruptedException {
     Duration waited = gapTimer.waited(gap, nanoTime.getAsLong());
-    boolean hasPeers = sharesTarget() && !consumer.isOrdered();
-    boolean isLost = !hasPeers || gap.first() == 1 || waited.compareTo(peerTimeout(gap)) >= 0;
-    if (cursor.needsSnapshot()) {
-      Optional<Long> ready = cursor.readySnapshot();
-      awaitsSnapshotEnd = ready.isEmpty() && gap.first() > 1 && hasCompleteCopy();
-      if (!awaitsSnapshotEnd && (isLost || cursor.isGapDeclared())) {
-        long start = ready.orElse(cursor.snapshots().get(0));
-        LOG.warn("Resuming with the snapshot that starts at entry {}", start);
-        cursor.skipToSnapshot(start);
-      }
-    } else if (cursor.hasSeenEnd() && givesUp(hasPeers, waited)) {
+    boolean hasPeers = gaps.sharesTarget() && !consumer.isOrdered();
+    GapPolicy.Decision decision = gaps.awaitEntry(cursor, gap, waited, hasPeers);
+    awaitsSnapshotEnd = decision == GapPolicy.Decision.AWAIT_SNAPSHOT_END;
+    // One of several replicas keeps waiting, because the entry may still come.
+    if (decision == GapPolicy.Decision.MISSING && replicas <= 1 && givesUp(hasPeers, waited)) {
       closeDestination();
       throw new ConnectException(FailureCode.MISSING_ENTRIES.addTo(gap.describe()));
     }
-    if (isLost && cursor.hasSeenEnd()) {
-      onLastingGap();
-    }
-  }
-
-  /** Retention affects all partitions, and it deletes the snapshot next. */
-  private static Duration peerTimeout(Gap gap) {
-    return gap.kind() == Gap.Kind.HOLE ? PEER_TIMEOUT : SOURCE_TIMEOUT;
   }
 
   private void publishProgress() {
-    if (cursor == null || !cursor.isSearching()) {
+    if (stopped != null && (cursor == null || cursor.gap().isEmpty())) {
+      taskMetrics.setStallReason(stopped.reason());
+    } else if (cursor == null || !cursor.isSearching()) {
       opened.ifPresentOrElse(
           target -> taskMetrics.succeeded(target.applier().applied()), taskMetrics::idle);
-      taskMetrics.setStallReason(dropped.problem() == null ? targetProblem() : dropped.problem());
+      taskMetrics.setProblem(dropped.problem() == null ? targetProblem() : dropped.problem());
     } else if (cursor.gap().isPresent()) {
       String waiting =
           awaitsSnapshotEnd
               ? "The target stays complete, and waits for the end of a paced snapshot. "
               : "";
-      taskMetrics.lacks(cursor.next(), waiting + cursor.gap().get().describe());
+      String reason = waiting + cursor.gap().get().describe();
+      taskMetrics.lacks(cursor.next(), reason);
+      if (replicas > 1 && cursor.hasSeenEnd() && gapWarnings.shouldReport(nanoTime.getAsLong())) {
+        LOG.warn("{}", reason);
+      }
     } else {
       taskMetrics.failed(
           "The task is still searching %s for entry %d. Check the brokers."

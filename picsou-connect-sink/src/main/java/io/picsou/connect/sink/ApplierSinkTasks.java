@@ -22,9 +22,7 @@ abstract class ApplierSinkTasks extends PerPartitionSinkTask {
   @Override
   protected final SinkTask newTask(int partition) {
     ApplierSinkTask task = tasks.get();
-    if (replicas() > 1) {
-      task.isolateTargetFailures();
-    }
+    task.setReplicas(replicas());
     return task;
   }
 

@@ -1,6 +1,7 @@
 package io.picsou.connect.sink;
 
 import io.picsou.connect.config.RecordSettings;
+import io.picsou.connect.sink.internal.apply.GapPolicy;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.etcd.EtcdConfig;
@@ -114,30 +115,43 @@ public final class EtcdSinkTask extends ApplierSinkTask {
   }
 
   @Override
-  boolean sharesTarget() {
-    return true;
+  GapPolicy newGapPolicy() {
+    return new EtcdGaps();
   }
 
-  @Override
-  void refreshTarget() throws InterruptedException {
-    target.refresh();
-  }
+  /**
+   * All replicas write to the same cluster, and a standby prefers its complete copy to a paced
+   * snapshot.
+   */
+  private final class EtcdGaps extends GapPolicy {
+    @Override
+    public boolean sharesTarget() {
+      return true;
+    }
 
-  /** Any target but a standby may have clients, which need new writes more than a complete copy. */
-  @Override
-  boolean showsReadySnapshot(Frame entries) {
-    return !link.isKnown() || entries.entries().stream().anyMatch(EntryDecoder::rulesOutPauses);
-  }
+    @Override
+    public void refreshTarget() throws InterruptedException {
+      target.refresh();
+    }
 
-  @Override
-  boolean hasCompleteCopy() throws InterruptedException {
-    return target.applied() > 0 && !target.isIncomplete();
-  }
+    /**
+     * Any target but a standby may have clients, which need new writes more than a complete copy.
+     */
+    @Override
+    public boolean showsReadySnapshot(Frame entries) {
+      return !link.isKnown() || entries.entries().stream().anyMatch(EntryDecoder::rulesOutPauses);
+    }
 
-  @Override
-  void onLastingGap() throws InterruptedException {
-    if (link.isKnown()) {
-      target.recordGap();
+    @Override
+    protected boolean hasCompleteCopy() throws InterruptedException {
+      return target.applied() > 0 && !target.isIncomplete();
+    }
+
+    @Override
+    protected void onLastingGap() throws InterruptedException {
+      if (link.isKnown()) {
+        target.recordGap();
+      }
     }
   }
 

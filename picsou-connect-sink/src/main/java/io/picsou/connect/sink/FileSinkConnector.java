@@ -18,7 +18,7 @@ public final class FileSinkConnector extends AbstractSinkConnector {
           RecordSettings.sink(),
           RsmSettings.sink(),
           RsmReplicas.sink(),
-          new SettingsGroup("Log file", FileConfig.applierSettings(), FileConfig::checkApplier));
+          new SettingsGroup("Log file", FileConfig.applierSettings()));
 
   /** Called by the worker. */
   public FileSinkConnector() {

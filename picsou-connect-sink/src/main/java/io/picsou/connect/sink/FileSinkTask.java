@@ -6,6 +6,7 @@ import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.file.FileConfig;
 import java.nio.file.FileSystemException;
+import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /** Appends to a log or a text file. */
@@ -15,7 +16,11 @@ public final class FileSinkTask extends ApplierSinkTask {
 
   /** Called by the worker. */
   public FileSinkTask() {
-    super(FileSinkConnector.SETTINGS);
+    this(System::nanoTime);
+  }
+
+  FileSinkTask(LongSupplier nanoTime) {
+    super(FileSinkConnector.SETTINGS, nanoTime);
   }
 
   @Override

@@ -20,6 +20,7 @@ import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.internal.metrics.MetricRegistration;
+import io.picsou.transport.internal.metrics.PositionMetrics;
 import io.picsou.transport.internal.metrics.WorkerMetrics;
 import java.time.Duration;
 import java.util.Collection;
@@ -361,6 +362,17 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
     if (isLost && givesUp(link.link().sending().size() > 1, waited)) {
       throw new ConnectException(FailureCode.MISSING_ENTRIES.addTo(gap.describe()));
     }
+  }
+
+  @Override
+  PositionMetrics.Role role() {
+    return PositionMetrics.Role.SENDER;
+  }
+
+  /** Without a record, a sender cannot know what the receivers have. */
+  @Override
+  double position() {
+    return sender == null ? Double.NaN : taskMetrics.durable();
   }
 
   @Override

@@ -3,6 +3,8 @@ package io.picsou.connect.sink;
 import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.TaskErrors;
+import io.picsou.connect.config.internal.Placement;
+import io.picsou.connect.sink.internal.apply.GapPolicy;
 import io.picsou.connect.sink.internal.metrics.ConsumerLag;
 import io.picsou.connect.sink.internal.metrics.SinkTaskMetrics;
 import io.picsou.connect.sink.internal.partition.PerPartitionSinkTask;
@@ -13,6 +15,8 @@ import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.sink.internal.topic.RecordFilter;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.transport.internal.metrics.MetricRegistration;
+import io.picsou.transport.internal.metrics.PositionMetrics;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -29,21 +33,9 @@ import org.apache.kafka.connect.sink.SinkTask;
 /** Reads one replica's copy of a log from its partition. Subclasses pass the entries on. */
 abstract class ReplicaSinkTask extends SinkTask {
   /**
-   * How long a missing entry may take to arrive in the task's own partition, such as from a
-   * restarted source.
-   */
-  static final Duration SOURCE_TIMEOUT = Duration.ofSeconds(5);
-
-  /**
-   * How long other replicas may take to supply a missing entry. Receivers wait equally long before
-   * they skip one.
-   */
-  static final Duration PEER_TIMEOUT = Duration.ofSeconds(30);
-
-  /**
-   * The same if those replicas are tasks of this connector. The partition of a failed task moves on
-   * and fails the others, so this exceeds the 45 s in which a consumer group replaces a lost member
-   * by default.
+   * How long other tasks of this connector may take to supply a missing entry. The partition of a
+   * failed task moves on and fails the others, so this exceeds the 45 s in which a consumer group
+   * replaces a lost member by default.
    */
   private static final Duration GROUP_TIMEOUT = Duration.ofSeconds(60);
 
@@ -61,6 +53,7 @@ abstract class ReplicaSinkTask extends SinkTask {
 
   private Map<String, String> settings;
 
+  private volatile MetricRegistration positionMetrics = MetricRegistration.NONE;
   private RecordFilter filter;
   private boolean hasTransformations;
   private boolean paused;
@@ -87,6 +80,16 @@ abstract class ReplicaSinkTask extends SinkTask {
 
   /** Closes the link or the target if it is open. Any thread may call this method. */
   abstract void closeDestination();
+
+  abstract PositionMetrics.Role role();
+
+  /** Returns the last entry that is durable, or NaN if it is unknown. Any thread may call it. */
+  abstract double position();
+
+  /** Returns the number of replicas that each have a destination of their own, or 0. */
+  int replicas() {
+    return 0;
+  }
 
   /** Returns additional metrics of this kind of sink. Any thread may call the suppliers. */
   List<Supplier<? extends Record>> metrics() {
@@ -135,11 +138,23 @@ abstract class ReplicaSinkTask extends SinkTask {
       consumer =
           new PartitionConsumer(
               partition, context, filter, new ConsumerLag(settings, partition), nanoTime);
+      if (!Placement.isEmbedded(settings)) {
+        positionMetrics =
+            PositionMetrics.register(
+                role(),
+                settings,
+                decoder.rsm(),
+                partition.topic(),
+                partition.partition(),
+                replicas(),
+                this::position);
+      }
     } else if (!consumer.partition().equals(partition)) {
       throw new ConnectException(
           "Partitions %s and %s are both assigned, but a log is one partition of one topic."
                   .formatted(consumer.partition(), partition)
-              + " Name one topic with one partition in the setting topics.");
+              + " Name one topic in the setting topics. If it has a partition for each replica, set"
+              + " rsm.replicas to their number, or leave picsou.replica.id empty in a PicsouSink.");
     }
   }
 
@@ -185,8 +200,9 @@ abstract class ReplicaSinkTask extends SinkTask {
    */
   final boolean givesUp(boolean hasPeers, Duration waited) {
     boolean isOnlyTask = settings.getOrDefault("tasks.max", "1").strip().equals("1");
-    Duration peerTimeout = isOnlyTask ? PEER_TIMEOUT : GROUP_TIMEOUT;
-    return !belongsToPair() && waited.compareTo(hasPeers ? peerTimeout : SOURCE_TIMEOUT) >= 0;
+    Duration peerTimeout = isOnlyTask ? GapPolicy.PEER_TIMEOUT : GROUP_TIMEOUT;
+    return !belongsToPair()
+        && waited.compareTo(hasPeers ? peerTimeout : GapPolicy.SOURCE_TIMEOUT) >= 0;
   }
 
   /** Returns the fingerprint of the log that a record belongs to. */
@@ -212,6 +228,7 @@ abstract class ReplicaSinkTask extends SinkTask {
   @Override
   public final void close(Collection<TopicPartition> partitions) {
     taskMetrics.close();
+    positionMetrics.close();
     closeDestination();
     dropped.reset();
     consumer = null;
@@ -222,6 +239,7 @@ abstract class ReplicaSinkTask extends SinkTask {
   @Override
   public void stop() {
     taskMetrics.close();
+    positionMetrics.close();
     closeDestination();
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.connect.sink.internal.apply.FailureThrottle;
+import io.picsou.connect.sink.internal.apply.GapPolicy;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
@@ -124,7 +125,7 @@ class ApplierSinkTaskTest {
     worker.rounds(3);
     target.unresponsive = true;
     worker.rounds(2);
-    now += ReplicaSinkTask.SOURCE_TIMEOUT.toNanos();
+    now += GapPolicy.SOURCE_TIMEOUT.toNanos();
     worker.round();
     target.unresponsive = false;
     worker.rounds(2);
@@ -248,7 +249,7 @@ class ApplierSinkTaskTest {
         .isInstanceOf(ConnectException.class)
         .isNotInstanceOf(RetriableException.class)
         .hasMessageContaining("entries 8 to 500 are no longer in topic log")
-        .hasMessageContaining("reset the offsets of the source connector");
+        .hasMessageContaining("docs/troubleshooting.md#fill-a-copy");
     assertThat(target.closed).isTrue();
   }
 

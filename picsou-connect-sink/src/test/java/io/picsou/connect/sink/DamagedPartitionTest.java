@@ -3,6 +3,7 @@ package io.picsou.connect.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.connect.sink.internal.apply.GapPolicy;
 import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
@@ -174,24 +175,29 @@ class DamagedPartitionTest {
     }
 
     @Override
-    boolean showsReadySnapshot(Frame entries) {
-      return LongStream.rangeClosed(entries.first(), entries.last())
-          .anyMatch(each -> each % SNAPSHOT_INTERVAL == snapshotLength);
-    }
+    GapPolicy newGapPolicy() {
+      return new GapPolicy() {
+        @Override
+        public boolean showsReadySnapshot(Frame entries) {
+          return LongStream.rangeClosed(entries.first(), entries.last())
+              .anyMatch(each -> each % SNAPSHOT_INTERVAL == snapshotLength);
+        }
 
-    @Override
-    boolean hasCompleteCopy() {
-      return isComplete;
-    }
+        @Override
+        protected boolean hasCompleteCopy() {
+          return isComplete;
+        }
 
-    @Override
-    void onLastingGap() {
-      hasLastingGap = true;
-    }
+        @Override
+        protected void onLastingGap() {
+          hasLastingGap = true;
+        }
 
-    @Override
-    boolean sharesTarget() {
-      return !replica.settings.get("tasks.max").equals("1");
+        @Override
+        public boolean sharesTarget() {
+          return !replica.settings.get("tasks.max").equals("1");
+        }
+      };
     }
 
     @Override

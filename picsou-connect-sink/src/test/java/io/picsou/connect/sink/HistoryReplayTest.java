@@ -38,6 +38,22 @@ class HistoryReplayTest {
   }
 
   @Test
+  void findsExpiredEntriesThatAResetSourceHasWrittenAgain() {
+    worker.append(1, 1000);
+    worker.topic.headMap(900L).clear();
+    worker.append(1, 1000);
+    worker.batch = 100;
+    start();
+    worker.rounds(15);
+    sender.requestHistory(1, 500);
+
+    worker.rounds(30);
+
+    assertThat(sender.gone).isEmpty();
+    assertThat(sender.replayed).isEqualTo(range(1, 500));
+  }
+
+  @Test
   void aLongReplayYieldsToNewEntries() {
     worker.append(1, 1000);
     start();

@@ -18,14 +18,19 @@ public final class FileSourceConnector extends AbstractSourceConnector {
   static final String CHECKSUM = "checksum";
 
   static final OffsetFormat OFFSETS =
-      OffsetFormat.withFields(Set.of(POSITION, CHECKSUM), OffsetFormat::isNonNegativeInteger);
+      OffsetFormat.withFields(
+              Set.of(POSITION, CHECKSUM, "first", "inode", "previous_inode", "previous_size"),
+              OffsetFormat::isNonNegativeInteger)
+          .and(
+              "fingerprint",
+              value -> value instanceof String text && text.matches("x([0-9a-f]{2})*"));
 
   static final ConnectorSettings SETTINGS =
       ConnectorSettings.of(
           RecordSettings.source(),
           RsmSettings.source(),
           RsmReplicas.source(),
-          new SettingsGroup("Log file", FileConfig.readerSettings()));
+          new SettingsGroup("Log file", FileConfig.readerSettings(), FileConfig::checkReader));
 
   /** Called by the worker. */
   public FileSourceConnector() {

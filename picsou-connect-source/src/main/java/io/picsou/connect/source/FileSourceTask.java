@@ -7,6 +7,7 @@ import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.file.FileConfig;
 import io.picsou.rsm.internal.FileOffset;
 import io.picsou.rsm.internal.ResumableFileReader;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -23,6 +24,9 @@ public final class FileSourceTask extends LogSourceTask {
   private static final int TRICKLE_BYTES = 128 << 10;
 
   private ResumableFileReader file;
+
+  /** The fields that the offsets of the last frame have in common. */
+  private Map<String, Object> fileFields = Map.of();
 
   /**
    * Whether offsets keep the form of 1.1.0, which rejects a checksum. During a rolling upgrade, the
@@ -48,24 +52,30 @@ public final class FileSourceTask extends LogSourceTask {
             && after.sequence() > 0
             && !offset.containsKey(FileSourceConnector.CHECKSUM)
             && !config.originals().containsKey(FileConfig.FORMAT);
-    file = new FileConfig(config).openReader(after);
+    file = new FileConfig(config).openReader(after, offset);
     return new RetryingReader(() -> file);
   }
 
   @Override
   void onRead(Frame frame) {
     encoder.identifyLog(file.fingerprint());
+    fileFields = file.offsetFields();
   }
 
-  /** Keeps {@code picsou run} from taking a wait for unwritten pages for the end of the log. */
+  /** Keeps {@code picsou run} from taking a short wait for the end of the log. */
   @Override
   long lagEntries() {
-    return file.awaitsPages() ? 1 : 0;
+    return file.awaitsFinalBytes() ? 1 : 0;
   }
 
   @Override
   String outageRemedy() {
     return "Check file.path. " + Placement.RULE;
+  }
+
+  @Override
+  boolean hasUnreadEntries() {
+    return file.unreadBytes() > 0;
   }
 
   @Override
@@ -90,12 +100,10 @@ public final class FileSourceTask extends LogSourceTask {
     if (omitsChecksum) {
       return Map.of(OffsetFormat.SEQUENCE, last, FileSourceConnector.POSITION, offset.position());
     }
-    return Map.of(
-        OffsetFormat.SEQUENCE,
-        last,
-        FileSourceConnector.POSITION,
-        offset.position(),
-        FileSourceConnector.CHECKSUM,
-        offset.checksum());
+    Map<String, Object> fields = new HashMap<>(fileFields);
+    fields.put(OffsetFormat.SEQUENCE, last);
+    fields.put(FileSourceConnector.POSITION, offset.position());
+    fields.put(FileSourceConnector.CHECKSUM, offset.checksum());
+    return fields;
   }
 }

@@ -12,6 +12,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.RsmException;
 import io.picsou.transport.internal.metrics.MetricRegistration;
+import io.picsou.transport.internal.metrics.PositionMetrics;
 import io.picsou.transport.internal.metrics.TaskMetrics;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -79,6 +80,21 @@ abstract class LogSourceTask extends ReplicaSourceTask {
   /** Returns whether the reader only waits for new entries, and buffers them by itself. */
   boolean isCaughtUp() {
     return false;
+  }
+
+  /** Returns whether the log has data that was not read. Any thread may call it. */
+  boolean hasUnreadEntries() {
+    return false;
+  }
+
+  @Override
+  final PositionMetrics.Role role() {
+    return PositionMetrics.Role.READER;
+  }
+
+  @Override
+  final long position() {
+    return lastRead + (hasUnreadEntries() ? 1 : 0);
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.picsou.connect.source.internal.records.OffsetLink;
 import io.picsou.core.entry.Frame;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.internal.metrics.MetricRegistration;
+import io.picsou.transport.internal.metrics.PositionMetrics;
 import io.picsou.transport.internal.metrics.WorkerMetrics;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -114,6 +115,16 @@ public final class PicsouSourceTask extends ReplicaSourceTask {
     return current == null || current.hasMetSender()
         ? null
         : "no sender of link " + link.link().id() + " has connected yet";
+  }
+
+  @Override
+  PositionMetrics.Role role() {
+    return PositionMetrics.Role.RECEIVER;
+  }
+
+  @Override
+  long position() {
+    return durable.prefix();
   }
 
   /** A link delivers each entry once, and a second task could not listen on the same port. */

@@ -20,21 +20,29 @@ public final class LogFingerprint {
   public static final String HEADER = "picsou.fingerprint";
 
   /** The fingerprint of an empty or unknown log. It matches all others. */
-  public static final LogFingerprint UNKNOWN = new LogFingerprint(new int[0]);
+  public static final LogFingerprint UNKNOWN = new LogFingerprint(new int[0], false);
 
   private static final int MAX_CHECKSUMS = 6;
 
+  /** A flag in the optional byte after the checksums. */
+  private static final byte TEXT = 1;
+
   private final int[] checksums;
 
-  private LogFingerprint(int[] checksums) {
+  /** Whether the log is a text file. It is only a hint, which no comparison uses. */
+  private final boolean isText;
+
+  private LogFingerprint(int[] checksums, boolean isText) {
     this.checksums = checksums;
+    this.isText = isText;
   }
 
   /** Reads the result of {@link #toBytes}, and ignores any bytes that a later release may add. */
   public static LogFingerprint fromBytes(ByteBuffer bytes) {
     int[] checksums = new int[Math.min(MAX_CHECKSUMS, bytes.remaining() / Integer.BYTES)];
     bytes.asIntBuffer().get(checksums);
-    return new LogFingerprint(checksums);
+    boolean hasFlags = bytes.remaining() % Integer.BYTES == 1;
+    return new LogFingerprint(checksums, hasFlags && (bytes.get(bytes.limit() - 1) & TEXT) != 0);
   }
 
   /**
@@ -65,6 +73,10 @@ public final class LogFingerprint {
     return Long.MAX_VALUE;
   }
 
+  public boolean isText() {
+    return isText;
+  }
+
   /** Returns the number of checksums. */
   public int length() {
     return checksums.length;
@@ -72,7 +84,7 @@ public final class LogFingerprint {
 
   /** Returns the fingerprint that the log had when it had at most this many checksums. */
   LogFingerprint prefix(int length) {
-    return length >= length() ? this : new LogFingerprint(Arrays.copyOf(checksums, length));
+    return length >= length() ? this : new LogFingerprint(Arrays.copyOf(checksums, length), isText);
   }
 
   /** Returns whether both can belong to the same log. */
@@ -99,9 +111,9 @@ public final class LogFingerprint {
   }
 
   public byte[] toBytes() {
-    ByteBuffer bytes = ByteBuffer.allocate(length() * Integer.BYTES);
+    ByteBuffer bytes = ByteBuffer.allocate(length() * Integer.BYTES + (isText ? 1 : 0));
     Arrays.stream(checksums).forEach(bytes::putInt);
-    return bytes.array();
+    return (isText ? bytes.put(TEXT) : bytes).array();
   }
 
   @Override
@@ -140,7 +152,7 @@ public final class LogFingerprint {
         if (++entries == due) {
           int[] longer = Arrays.copyOf(built.checksums, built.length() + 1);
           longer[built.length()] = (int) checksum.getValue();
-          built = new LogFingerprint(longer);
+          built = new LogFingerprint(longer, false);
           due = nextGrowth(entries);
         }
       }
@@ -157,6 +169,11 @@ public final class LogFingerprint {
 
     public LogFingerprint build() {
       return built;
+    }
+
+    /** Returns the same for a text file. */
+    public LogFingerprint buildForText() {
+      return new LogFingerprint(built.checksums, true);
     }
   }
 }

@@ -59,7 +59,7 @@ class LogFingerprintTest {
     LogFingerprint read = LogFingerprint.fromBytes(ByteBuffer.wrap(bytes));
 
     assertThat(read.length()).isEqualTo(Math.min(6, bytes.length / 4));
-    assertThat(ByteBuffer.wrap(read.toBytes()))
+    assertThat(ByteBuffer.wrap(read.toBytes(), 0, 4 * read.length()))
         .isEqualTo(ByteBuffer.wrap(bytes, 0, 4 * read.length()));
   }
 

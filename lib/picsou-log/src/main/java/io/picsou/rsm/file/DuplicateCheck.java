@@ -112,10 +112,12 @@ final class DuplicateCheck {
   private Block read(long from, long last, long end, boolean searches) throws IOException {
     Path file = path;
     long base = 1;
+    boolean isLastFile = true;
     if (Files.isDirectory(path)) {
       NavigableSet<Long> bases = Segments.bases(path);
       base = bases.isEmpty() ? 1 : bases.floor(Math.max(from, bases.first()));
       file = Segments.file(path, base);
+      isLastFile = bases.higher(base) == null;
     }
     if (base > last) {
       return null;
@@ -124,11 +126,11 @@ final class DuplicateCheck {
       EntryScanner scanner;
       if (block != null && block.file().equals(file) && from == block.entries().last() + 1) {
         scanner = format.scanner(file, channel, block.end(), from);
-      } else if (from > base && format == FileFormat.LINES) {
+      } else if (from > base && format == FileFormat.LINES && isLastFile) {
         scanner =
             format.scanner(
                 file, channel, LineScanner.startOfLast(last - from + 1, channel, end), from);
-      } else if (from > base && searches) {
+      } else if (from > base && format == FileFormat.RECORDS && searches) {
         scanner = LogSearch.scannerBefore(from, file, channel, base, last);
       } else {
         scanner = format.scanner(file, channel, format.headerBytes(), base);

@@ -1,10 +1,14 @@
 package io.picsou.rsm.file;
 
 import io.picsou.rsm.EntryApplier;
+import io.picsou.rsm.RsmException;
 import io.picsou.rsm.internal.FileOffset;
 import io.picsou.rsm.internal.ResumableFileReader;
+import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Objects;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
@@ -20,6 +24,7 @@ public final class FileConfig {
   public static final String PATH = "file.path";
 
   public static final String FORMAT = "file.format";
+  private static final String ROTATED = "file.rotated.pattern";
   private static final String SEGMENT_BYTES = "file.segment.bytes";
 
   private final AbstractConfig config;
@@ -43,6 +48,18 @@ public final class FileConfig {
 
   /** Returns the settings that {@link #openReader} needs. */
   public static ConfigDef readerSettings() {
+    return commonSettings()
+        .define(
+            ROTATED,
+            Type.STRING,
+            "",
+            Importance.MEDIUM,
+            "The files to which a text file is renamed when it is rotated, as a path whose last part is"
+                + " a glob, such as /var/log/app.log.*. The source reads them in order, and numbers their"
+                + " lines as one log. If empty, a rotation fails the task. Needs file.format=lines.");
+  }
+
+  private static ConfigDef commonSettings() {
     return define(new ConfigDef())
         .define(
             FORMAT,
@@ -56,7 +73,7 @@ public final class FileConfig {
 
   /** Returns the settings that {@link #openApplier} needs. */
   public static ConfigDef applierSettings() {
-    return readerSettings()
+    return commonSettings()
         .define(
             SEGMENT_BYTES,
             Type.LONG,
@@ -65,7 +82,7 @@ public final class FileConfig {
             Importance.MEDIUM,
             "Writes the log as a directory of segments of at most this size, which picsou log trim"
                 + " can delete. With 0, a new log is a single file, and an existing directory gets"
-                + " segments of 128 MiB. Needs file.format=records.")
+                + " segments of 128 MiB, if the format is records.")
         .define(
             PermissionsDisk.SETTING,
             Type.STRING,
@@ -82,26 +99,73 @@ public final class FileConfig {
    * Without an offset, it starts at the first entry that has not been trimmed.
    */
   public ResumableFileReader openReader(FileOffset after) {
+    return openReader(after, Map.of());
+  }
+
+  /**
+   * Creates a reader for an offset that may have {@link ResumableFileReader#offsetFields further
+   * fields}.
+   */
+  public ResumableFileReader openReader(FileOffset after, Map<String, ?> fields) {
+    String rotated = Objects.toString(config.values().get(ROTATED), "");
+    if (!rotated.isEmpty()) {
+      return new RotationFollower(
+          path(), Path.of(rotated), after, fields, Disk.LOCAL, System::nanoTime);
+    }
+    if (RotationMarks.of(fields).first() > 1) {
+      throw RsmException.fatal(
+          path() + " has been rotated, so its source needs the setting " + ROTATED);
+    }
     return LogFollower.forConnector(path(), format(), after, Disk.LOCAL, System::nanoTime);
+  }
+
+  /** Checks the rules between the {@link #readerSettings}. */
+  public static void checkReader(AbstractConfig config) {
+    String rotated = config.getString(ROTATED);
+    if (rotated == null || rotated.isEmpty()) {
+      return;
+    }
+    if (new FileConfig(config).format() != FileFormat.LINES) {
+      throw new ConfigException(ROTATED, rotated, "rotation needs file.format=lines");
+    }
+    if (!FileSystems.getDefault().supportedFileAttributeViews().contains("unix")) {
+      throw new ConfigException(ROTATED, rotated, "rotation needs a file system with inodes");
+    }
+    try {
+      Path pattern = Path.of(rotated);
+      if (pattern.getFileName() == null
+          || String.valueOf(pattern.getParent()).matches(".*[*?].*")) {
+        throw new ConfigException(ROTATED, rotated, "the last part of the path must be the glob");
+      }
+      FileSystems.getDefault().getPathMatcher("glob:" + pattern.getFileName());
+    } catch (IllegalArgumentException e) {
+      throw new ConfigException(ROTATED, rotated, e.getMessage());
+    }
   }
 
   /** Opens the file for writing, and creates it if necessary. */
   public EntryApplier openApplier() {
     Disk disk = PermissionsDisk.of(config.getString(PermissionsDisk.SETTING));
-    EntryApplier file =
-        format() == FileFormat.LINES
-            ? LineApplier.open(path(), disk)
-            : new FileApplier(FileLogAppender.open(path(), config.getLong(SEGMENT_BYTES), disk));
-    return new FileCopy(path(), format(), file);
+    long segmentBytes = config.getLong(SEGMENT_BYTES);
+    EntryApplier file;
+    if (format() == FileFormat.RECORDS) {
+      file = new FileApplier(FileLogAppender.open(path(), segmentBytes, disk));
+    } else {
+      file =
+          segmentBytes > 0
+              ? LineSegments.open(path(), segmentBytes, disk)
+              : LineApplier.open(path(), disk);
+    }
+    return new FileCopy(path(), format(), config.originals().containsKey(FORMAT), file);
   }
 
-  /** Checks the rule between two of the {@link #applierSettings}. */
-  public static void checkApplier(AbstractConfig config) {
-    long segmentBytes = config.getLong(SEGMENT_BYTES);
-    if (segmentBytes > 0 && new FileConfig(config).format() == FileFormat.LINES) {
-      throw new ConfigException(SEGMENT_BYTES, segmentBytes, "segments need file.format=records");
-    }
-  }
+  /**
+   * Does nothing.
+   *
+   * @deprecated all combinations of the {@link #applierSettings} are valid
+   */
+  @Deprecated
+  public static void checkApplier(AbstractConfig config) {}
 
   private FileFormat format() {
     return FileFormat.valueOf(config.getString(FORMAT).toUpperCase(Locale.ROOT));

@@ -7,12 +7,16 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.internal.CopyOfLog;
 import java.io.IOException;
 import java.nio.file.Path;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a file from continuing in another log. The file's own first entries identify its log, so
  * this depends on no offset or name.
  */
 final class FileCopy implements CopyOfLog {
+  private static final Logger LOG = LoggerFactory.getLogger(FileCopy.class);
+
   private final Path path;
   private final EntryApplier file;
   private final FingerprintReader content;
@@ -20,7 +24,11 @@ final class FileCopy implements CopyOfLog {
   /** The longest fingerprint that has come with entries, which may not be in the file yet. */
   private LogFingerprint announced = LogFingerprint.UNKNOWN;
 
-  FileCopy(Path path, FileFormat format, EntryApplier file) {
+  /** Whether the user has chosen the format, or has been warned of the default. */
+  private boolean isFormatKnown;
+
+  FileCopy(Path path, FileFormat format, boolean isFormatChosen, EntryApplier file) {
+    this.isFormatKnown = isFormatChosen;
     this.path = path;
     this.file = file;
     this.content = new FingerprintReader(path, format);
@@ -39,6 +47,13 @@ final class FileCopy implements CopyOfLog {
     requireMatch(content.fingerprint(), fingerprint);
     requireMatch(announced, fingerprint);
     announced = announced.merge(fingerprint);
+    if (fingerprint.isText() && !isFormatKnown) {
+      isFormatKnown = true;
+      LOG.warn(
+          "{} is written in the binary format records, although its source is a text file. For a text"
+              + " copy, set file.format=lines and another file.path. To keep it, set file.format=records",
+          path);
+    }
   }
 
   private void requireMatch(LogFingerprint own, LogFingerprint arrived) {

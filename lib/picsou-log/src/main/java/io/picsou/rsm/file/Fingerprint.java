@@ -28,6 +28,10 @@ final class Fingerprint {
     this.headerBytes = headerBytes;
   }
 
+  static Fingerprint empty(FileFormat format) {
+    return new Fingerprint(format.headerBytes());
+  }
+
   /** Reads the fingerprint of a file up to a position. */
   static Fingerprint read(FileChannel file, FileFormat format, long position) throws IOException {
     Fingerprint print = new Fingerprint(format.headerBytes());

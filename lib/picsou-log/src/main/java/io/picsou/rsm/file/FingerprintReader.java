@@ -97,6 +97,6 @@ final class FingerprintReader {
     } catch (RsmException e) {
       // Damage in entries that were replicated long ago must not stop the later ones.
     }
-    return builder.build();
+    return format == FileFormat.LINES ? builder.buildForText() : builder.build();
   }
 }

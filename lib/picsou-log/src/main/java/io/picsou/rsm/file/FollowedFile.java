@@ -53,11 +53,11 @@ final class FollowedFile implements AutoCloseable {
   /** The file's attributes from before the last read that reached its end, or null if unknown. */
   private Stamp stamp;
 
-  /** The size and time of the last change. */
-  private record Stamp(long size, FileTime modified) {
-    /** The path has stopped naming this file. */
-    static final Stamp GONE = new Stamp(-1, null);
-  }
+  /**
+   * The size, and the time of the last change, which is null if the path has stopped naming the
+   * file.
+   */
+  private record Stamp(long size, FileTime modified) {}
 
   /**
    * Opens a file for reading after an offset.
@@ -238,7 +238,14 @@ final class FollowedFile implements AutoCloseable {
 
   /** Returns whether the path had stopped naming this file before it was read to its end. */
   boolean isGone() {
-    return Stamp.GONE.equals(stamp) && !awaitsPages();
+    return stamp != null && stamp.modified() == null && !awaitsPages();
+  }
+
+  /** Returns the bytes after the last entry that was read. */
+  byte[] rest() throws IOException {
+    ByteBuffer rest = ByteBuffer.allocate(tail() == null ? 0 : (int) tail().bytes());
+    FileBytes.read(channel, rest, position());
+    return rest.array();
   }
 
   /** Returns the open file if it begins the log, and otherwise null. */
@@ -291,9 +298,9 @@ final class FollowedFile implements AutoCloseable {
       BasicFileAttributes found = Files.readAttributes(path, BasicFileAttributes.class);
       return Objects.equals(found.fileKey(), fileKey)
           ? new Stamp(found.size(), found.lastModifiedTime())
-          : Stamp.GONE;
+          : new Stamp(channel.size(), null);
     } catch (NoSuchFileException e) {
-      return Stamp.GONE;
+      return new Stamp(channel.size(), null);
     }
   }
 

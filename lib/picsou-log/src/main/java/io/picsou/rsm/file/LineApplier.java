@@ -30,7 +30,10 @@ final class LineApplier implements EntryApplier {
 
   private final Path path;
   private final Disk disk;
+
+  /** This is null for a segment, because its directory is locked. */
   private final LogLock lock;
+
   private final FileChannel channel;
   private final WrittenFile written;
   private final Fingerprint fingerprint;
@@ -46,11 +49,12 @@ final class LineApplier implements EntryApplier {
   private long applied;
   private RsmException failure;
 
-  private LineApplier(Path path, Disk disk, LogLock lock, FileChannel channel) throws IOException {
+  private LineApplier(Path log, Path path, long base, Disk disk, LogLock lock, FileChannel channel)
+      throws IOException {
     this.path = path;
     this.disk = disk;
     this.lock = lock;
-    this.duplicates = new DuplicateCheck(path, FileFormat.LINES);
+    this.duplicates = new DuplicateCheck(log, FileFormat.LINES);
     this.channel = channel;
     this.written = WrittenFile.of(path);
     this.size = channel.size();
@@ -58,7 +62,8 @@ final class LineApplier implements EntryApplier {
     this.hadCheckpoint = saved != null && Fingerprint.matches(channel, FileFormat.LINES, saved);
     this.fingerprint =
         Fingerprint.read(channel, FileFormat.LINES, hadCheckpoint ? saved.position() : 0);
-    this.last = hadCheckpoint ? saved.sequence() : 0;
+    this.last = hadCheckpoint ? saved.sequence() : base - 1;
+    this.applied = base - 1;
     // A checkpoint that was read may not be durable yet. An empty file must not overwrite the
     // checkpoint of one that was moved away, because that file may be put back.
     if (hadCheckpoint || (size == 0 && saved == null)) {
@@ -69,7 +74,8 @@ final class LineApplier implements EntryApplier {
   static LineApplier open(Path path, Disk disk) {
     if (Files.isDirectory(path)) {
       throw RsmException.fatal(
-          path + " is a directory, but file.format=lines needs a file; check file.path");
+          path
+              + " is a directory, but file.format=lines needs a file; check file.path, or set file.segment.bytes");
     }
     try {
       LogLock lock = LogLock.acquire(path);
@@ -77,7 +83,7 @@ final class LineApplier implements EntryApplier {
       try {
         disk.adopt(path);
         channel = disk.open(path, CREATE, READ, WRITE);
-        return new LineApplier(path, disk, lock, channel);
+        return new LineApplier(path, path, 1, disk, lock, channel);
       } catch (IOException | RuntimeException e) {
         try (lock;
             FileChannel opened = channel) {
@@ -87,6 +93,33 @@ final class LineApplier implements EntryApplier {
     } catch (IOException e) {
       throw new RsmException("cannot open " + path + " for appending: " + e, true, e);
     }
+  }
+
+  /** Opens the last segment of a directory that the caller has locked, or creates it. */
+  static LineApplier openSegment(Path log, long base, Disk disk) throws IOException {
+    Path segment = Segments.file(log, base);
+    FileChannel channel = disk.open(segment, CREATE, READ, WRITE);
+    try {
+      return new LineApplier(log, segment, base, disk, null, channel);
+    } catch (IOException | RuntimeException e) {
+      channel.close();
+      throw e;
+    }
+  }
+
+  /** Returns the last line that was written, which may not be durable yet. */
+  long last() {
+    return last;
+  }
+
+  /** Returns the position after that line. */
+  long position() {
+    return fingerprint.position();
+  }
+
+  /** Returns the size of the file, which is larger while it has lines from before a crash. */
+  long size() {
+    return size;
   }
 
   @Override

@@ -4,7 +4,6 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.internal.FileOffset;
-import io.picsou.rsm.internal.ResumableFileReader;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
@@ -13,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
 import java.util.NavigableSet;
-import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -24,15 +22,8 @@ import org.slf4j.LoggerFactory;
  * error, a replacement of the file or the end of a segment, it opens and verifies the file for that
  * offset in the same way.
  */
-final class LogFollower implements ResumableFileReader {
+final class LogFollower extends PollingReader {
   private static final Logger LOG = LoggerFactory.getLogger(LogFollower.class);
-
-  /**
-   * The bounds of the time between two polls of the file, which doubles while there is nothing new.
-   */
-  private static final long MIN_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
-
-  private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   /** How often an idle reader lists the directory, to notice that its next segment is missing. */
   private static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -48,7 +39,6 @@ final class LogFollower implements ResumableFileReader {
   private final boolean waitsIfMissing;
   private final boolean positionIsHint;
   private final TornTailTracker tailTracker;
-  private final CountDownLatch closed = new CountDownLatch(1);
 
   /** The offset after all frames that were returned before the current or last poll. */
   private FileOffset offset;
@@ -126,24 +116,7 @@ final class LogFollower implements ResumableFileReader {
   }
 
   @Override
-  public Frame read(int maxBytes, Duration timeout) throws InterruptedException {
-    long start = System.nanoTime();
-    long limit = TimeUnit.NANOSECONDS.convert(timeout);
-    long pause = MIN_PAUSE_NANOS;
-    Frame frame = poll(maxBytes);
-    while (frame == null) {
-      long left = limit - (System.nanoTime() - start);
-      if (left <= 0 || closed.await(Math.min(pause, left), TimeUnit.NANOSECONDS)) {
-        return null;
-      }
-      pause = Math.min(2 * pause, MAX_PAUSE_NANOS);
-      frame = poll(maxBytes);
-    }
-    return frame;
-  }
-
-  /** Reads the next entries without waiting. */
-  private Frame poll(int maxBytes) throws InterruptedException {
+  Frame poll(int maxBytes) throws InterruptedException {
     try {
       while (openFile()) {
         offset = file.end().orElse(offset);
@@ -342,7 +315,7 @@ final class LogFollower implements ResumableFileReader {
   }
 
   @Override
-  public boolean awaitsPages() {
+  public boolean awaitsFinalBytes() {
     return awaitsPages;
   }
 
@@ -377,13 +350,9 @@ final class LogFollower implements ResumableFileReader {
     return missing ? "log " + path + " does not exist yet" : mismatch;
   }
 
-  private boolean isClosed() {
-    return closed.getCount() == 0;
-  }
-
   @Override
-  public void close() {
-    closed.countDown();
+  void closeFiles() {
+    tailTracker.onClose();
     release(file);
     release(replaced);
   }

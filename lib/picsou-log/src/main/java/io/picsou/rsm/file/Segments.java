@@ -88,7 +88,7 @@ final class Segments {
     if (Files.isRegularFile(log)) {
       throw RsmException.fatal(
           ("%s is a single file, not a directory of segments. To convert a log file, stop its writer"
-                  + " and its readers, and move it to %s")
+                  + " and its readers, and move it to %s. Give its checkpoint file that name plus .checkpoint")
               .formatted(log, file(log, 1)));
     }
   }
@@ -133,7 +133,10 @@ final class Segments {
         if (first == 1) {
           FirstEntry.read(oldest).ifPresent(text -> unsaved.put(FirstEntry.file(log), text));
           LogFingerprint fingerprint = FingerprintReader.scan(oldest, FileFormat.RECORDS, next - 1);
-          unsaved.put(FingerprintReader.savedFile(log), fingerprint + "\n");
+          // The writer of text segments has saved their fingerprint itself.
+          if (fingerprint.length() > 0) {
+            unsaved.put(FingerprintReader.savedFile(log), fingerprint + "\n");
+          }
         }
         unsaved.remove(trimmedFile(log, first));
         unsaved.put(

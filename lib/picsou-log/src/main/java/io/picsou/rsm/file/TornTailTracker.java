@@ -16,7 +16,7 @@ final class TornTailTracker {
   private final Path path;
   private volatile TornTail tail;
   private long since;
-  private boolean logged;
+  private volatile boolean logged;
 
   TornTailTracker(Path path) {
     this.path = path;
@@ -40,6 +40,17 @@ final class TornTailTracker {
     LOG.warn("{} ends in a {}; waiting for its writer to complete or truncate it", path, found);
     logged = true;
     return true;
+  }
+
+  /**
+   * Warns of a file of which nothing was read, in case the reader ends before the usual warning.
+   */
+  void onClose() {
+    TornTail last = tail;
+    if (last != null && last.offset() == 0 && !logged) {
+      logged = true;
+      LOG.warn("Nothing of {} was read, because it is a {}", path, last);
+    }
   }
 
   /** Returns the torn tail that the last read found, or null. */

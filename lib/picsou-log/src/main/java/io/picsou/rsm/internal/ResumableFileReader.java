@@ -2,6 +2,7 @@ package io.picsou.rsm.internal;
 
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.rsm.CommittedLogReader;
+import java.util.Map;
 
 /** A reader of local files that provides the offset of every entry. */
 public interface ResumableFileReader extends CommittedLogReader {
@@ -12,10 +13,16 @@ public interface ResumableFileReader extends CommittedLogReader {
   LogFingerprint fingerprint();
 
   /**
-   * Returns whether the next entry has zeros that may be pages that have yet to arrive. The wait
-   * ends by itself. Any thread may call it.
+   * Returns whether the next entry is held back, because it has zeros that may be pages that have
+   * yet to arrive, or because a rotated file may still grow. The wait ends by itself. Any thread
+   * may call it.
    */
-  boolean awaitsPages();
+  boolean awaitsFinalBytes();
+
+  /** Returns further fields for the offsets of the last frame. */
+  default Map<String, Object> offsetFields() {
+    return Map.of();
+  }
 
   /** Returns the number of bytes that have not been read yet. Any thread may call it. */
   long unreadBytes();

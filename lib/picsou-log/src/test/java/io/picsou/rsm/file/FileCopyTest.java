@@ -38,7 +38,7 @@ class FileCopyTest {
   private static CopyOfLog open(Path path, FileFormat format) {
     EntryApplier file =
         format == FileFormat.LINES ? LineApplier.open(path, Disk.LOCAL) : FileApplier.open(path);
-    return new FileCopy(path, format, file);
+    return new FileCopy(path, format, /* isFormatChosen= */ true, file);
   }
 
   private static LogFollower reader(Path path, FileFormat format, long after) {
@@ -83,6 +83,8 @@ class FileCopyTest {
         log.flush();
         Logs.readAll(reader, 1_000);
         assertThat(reader.fingerprint()).isEqualTo(fingerprint("order", last));
+        assertThat(LogFingerprint.parse(reader.fingerprint().toString()).isText())
+            .isEqualTo(format == FileFormat.LINES);
       }
     }
     try (LogFollower restarted = reader(path, format, 1_000)) {

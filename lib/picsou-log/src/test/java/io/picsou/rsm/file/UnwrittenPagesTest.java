@@ -94,13 +94,13 @@ class UnwrittenPagesTest {
     Files.writeString(log(), "a\0b\n" + ("\0".repeat(10_000) + "\n").repeat(100));
     try (LogFollower reader = reader(FileFormat.LINES)) {
       assertThat(Logs.readAll(reader, MAX_BYTES)).hasSize(1);
-      assertThat(reader.awaitsPages()).isTrue();
+      assertThat(reader.awaitsFinalBytes()).isTrue();
 
       now += UnwrittenPages.TIMEOUT.toNanos();
       assertThat(Logs.readAll(reader, MAX_BYTES))
           .hasSize(100)
           .allMatch(line -> Arrays.equals(line.payload(), new byte[10_000]));
-      assertThat(reader.awaitsPages()).isFalse();
+      assertThat(reader.awaitsFinalBytes()).isFalse();
     }
   }
 

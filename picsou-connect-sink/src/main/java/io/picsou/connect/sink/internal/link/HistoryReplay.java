@@ -261,7 +261,7 @@ public final class HistoryReplay {
   private boolean hasFinalAnswer(PartitionCursor search) {
     boolean isBlocked = sender.taken() < log.last() || head.isSearching() || awaitsFirstQuack();
     return (search.needsSnapshot() && !findsAllSnapshots)
-        || (search.gap().isPresent() && search.isPastHighest() && !isBlocked);
+        || (search.gap().isPresent() && search.hasCaughtUpWith(head) && !isBlocked);
   }
 
   /**

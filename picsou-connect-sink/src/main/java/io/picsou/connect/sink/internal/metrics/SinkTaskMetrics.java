@@ -48,6 +48,8 @@ public final class SinkTaskMetrics {
   private volatile Backlog backlog;
   private volatile long durable;
   private volatile long successNanos;
+  private boolean hasProblem;
+  private long problemNanos;
 
   public SinkTaskMetrics(LongSupplier nanoTime) {
     this.nanoTime = nanoTime;
@@ -123,6 +125,24 @@ public final class SinkTaskMetrics {
     if (stall != null) {
       stall.update(reason, Duration.ofNanos(nanoTime.getAsLong() - successNanos));
     }
+  }
+
+  /**
+   * Publishes a problem that lasts although the task makes progress, for as long as it has had one.
+   * Null clears it.
+   */
+  public void setProblem(String problem) {
+    long now = nanoTime.getAsLong();
+    problemNanos = hasProblem ? problemNanos : now;
+    hasProblem = problem != null;
+    if (stall != null) {
+      stall.update(problem, Duration.ofNanos(now - problemNanos));
+    }
+  }
+
+  /** Returns the entry up to which all are durable at the destination. */
+  public long durable() {
+    return durable;
   }
 
   /** Records that there is nothing to write yet, which counts as success. */

@@ -12,8 +12,9 @@ import org.apache.kafka.common.TopicPartition;
 public record Gap(TopicPartition partition, Kind kind, long first, long end, long offset) {
   /** What an operator can do about entries that a topic lacks. */
   public static final String REMEDY =
-      "For a pair, run picsou connect start. Otherwise have the source write a snapshot, or reset the offsets of the"
-          + " source connector that writes the topic, so that all entries come again.";
+      "For a pair, run picsou connect start. For a log file, fill the copy from another replica, as"
+          + " docs/troubleshooting.md#fill-a-copy describes. For other logs, have the source write a snapshot, or"
+          + " see docs/troubleshooting.md#rewrite-a-topic.";
 
   /** What precedes the gap in the partition. */
   public enum Kind {
@@ -42,7 +43,8 @@ public record Gap(TopicPartition partition, Kind kind, long first, long end, lon
     }
     String remedy =
         kind == Kind.TRIMMED
-            ? "The source's log was trimmed. Replace the target with a copy of the log's directory, and restart the task."
+            ? "The source's log was trimmed, so a target that lacks them must be filled with a copy of the log's directory, as"
+                + " docs/troubleshooting.md#fill-a-copy describes."
             : REMEDY + " You can also restore a newer state of the target.";
     return "%s, but the target needs entry %d next: entries %2$d to %d are no longer in topic %s. %s"
         .formatted(record, first, end - 1, partition.topic(), remedy);

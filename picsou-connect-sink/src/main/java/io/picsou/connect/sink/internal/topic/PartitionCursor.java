@@ -354,6 +354,11 @@ public final class PartitionCursor {
     return pass.firstOffset != NONE && position > consumer.highestOffset();
   }
 
+  /** Whether it has also read as far as another cursor, which may have passed repeated entries. */
+  public boolean hasCaughtUpWith(PartitionCursor other) {
+    return isPastHighest() && position >= other.position;
+  }
+
   public boolean isSearching() {
     return search != null;
   }

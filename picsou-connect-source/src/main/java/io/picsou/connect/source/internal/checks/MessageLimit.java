@@ -36,6 +36,10 @@ public final class MessageLimit {
   /** An upper bound for Kafka's overhead plus the headers that Picsou adds. */
   private static final int MAX_OVERHEAD = 4096;
 
+  private static final String BOTH_SIDES =
+      "The entry passes a source connector and a topic on each side of a link, so raise both limits on"
+          + " the other side too.";
+
   private static final Logger LOG = LoggerFactory.getLogger(MessageLimit.class);
 
   private final long limit;
@@ -110,20 +114,21 @@ public final class MessageLimit {
     if (bytes > limit) {
       throw new ConnectException(
           ("Entry %d needs a message of more than %d bytes, but %s is %d. Raise it, and"
-                  + " max.message.bytes of topic %s if that is lower.")
-              .formatted(record.sequence(), bytes, SETTING, limit, record.topic()));
+                  + " max.message.bytes of topic %s if that is lower. %s")
+              .formatted(record.sequence(), bytes, SETTING, limit, record.topic(), BOTH_SIDES));
     }
     if (bytes > largest) {
       largest = bytes;
       LOG.warn(
           "Entry {} needs a message of {} bytes, the most so far; Kafka takes {} by default. If the"
               + " task fails with RecordTooLargeException, raise {} in this connector's"
-              + " configuration and max.message.bytes of topic {}.",
+              + " configuration and max.message.bytes of topic {}. {}",
           record.sequence(),
           bytes,
           KAFKA_DEFAULT,
           SETTING,
-          record.topic());
+          record.topic(),
+          BOTH_SIDES);
     }
   }
 

@@ -50,6 +50,13 @@ public final class OffsetFormat implements OffsetValidator {
     return new OffsetFormat(fields);
   }
 
+  /** Returns a format that allows one more field. */
+  public OffsetFormat and(String name, Predicate<Object> values) {
+    Map<String, Predicate<Object>> more = new HashMap<>(fields);
+    more.put(name, values);
+    return new OffsetFormat(more, otherFields);
+  }
+
   /** Allows fields of any name, which share one validator. */
   public static OffsetFormat withAnyFields(Predicate<Object> values) {
     return new OffsetFormat(Map.of(), values);
