@@ -77,7 +77,7 @@ class TrueCopiesIT extends FileLinks {
             "trades-to-b");
     append("quotes", 1, 5_000);
     register("quotes", ROLES.subList(0, 2), sameIds);
-    awaitProblem("of link trades-to-b differs from the receiver's log in entry 1");
+    awaitProblem("of link trades-to-b differs in entry 1 from the log that has arrived");
 
     change("trades-3-receiver", "picsou.linger.ms", "2");
     for (int replica = 0; replica < 3; replica++) {

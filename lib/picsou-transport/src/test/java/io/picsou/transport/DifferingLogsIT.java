@@ -138,6 +138,39 @@ class DifferingLogsIT {
   }
 
   @Test
+  void aDisputeEndsWhenTheWrongLogIsRepaired() throws Exception {
+    startReceiver(1);
+    SenderEndpoint wrong = open(1);
+    send(wrong, changed(2_000));
+    send(open(2), LOG);
+    awaitDifference(1, "has stopped at entry 2000");
+
+    wrong.close();
+    send(open(1), LOG);
+    awaitDelivered(LOG);
+    assertThat(metrics(1)).containsEntry("DifferingEntry", 0L);
+  }
+
+  @Test
+  void aLogThatAllSendersHaveRestoredFromABackupIsNotContinued() throws Exception {
+    startReceiver(1);
+    for (int sender = 0; sender < 3; sender++) {
+      send(open(sender), LOG.subList(0, 2_500));
+    }
+    awaitDelivered(LOG.subList(0, 2_500));
+    receiver.durable(2_500);
+    senders.forEach(SenderEndpoint::close);
+
+    List<SenderEndpoint> restored = List.of(open(0), open(1));
+    for (SenderEndpoint sender : restored) {
+      send(sender, changed(2_000));
+    }
+    awaitDifference(0, "now have another log than the one that was delivered");
+    Loopback.await().until(() -> receiver.counters().entriesReceived() >= LINES);
+    assertThat(delivered()).hasSize(2_500);
+  }
+
+  @Test
   void eachSenderMayDifferInAnotherEntry() throws Exception {
     startReceiver(1);
     for (int sender = 0; sender < 3; sender++) {

@@ -154,8 +154,12 @@ final class ReceiverVouching {
     }
     // An operator may have fixed the sender before it reconnected.
     forgers.clear(peer.replica());
-    if (needsVouching() != (tally != null)) {
+    Dispute dispute = dispute();
+    boolean mayBeSettled =
+        dispute != null && !dispute.isReplacement() && dispute.senders().contains(peer.replica());
+    if (mayBeSettled || needsVouching() != (tally != null)) {
       reset(link);
+      output.onStoreChanged();
     }
   }
 
@@ -265,11 +269,13 @@ final class ReceiverVouching {
     output.report(Peer.sender(sender), Evidence.Rule.FORGED_ENTRY, sequence);
   }
 
-  /** Returns the dispute that repeated requests have not settled, or null. */
+  /** Returns a replacement, or else a dispute that repeated requests have not settled, or null. */
   Dispute dispute() {
-    return tally != null && stalledAt != NONE && attempts > DISPUTE_ATTEMPTS
-        ? tally.dispute()
-        : null;
+    if (tally == null) {
+      return null;
+    }
+    Dispute open = stalledAt != NONE && attempts > DISPUTE_ATTEMPTS ? tally.dispute() : null;
+    return tally.replacement() == null ? open : tally.replacement();
   }
 
   /**

@@ -1,9 +1,14 @@
 package io.picsou.core.vouch;
 
+import io.picsou.core.cluster.Cluster;
 import io.picsou.core.protocol.Message;
+import io.picsou.core.protocol.internal.Dispute;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.function.IntPredicate;
+import java.util.stream.IntStream;
 
 /**
  * Finds senders that vouch for other entries than the agreed ones. That reveals a log that differs
@@ -19,20 +24,33 @@ final class DissentDetector {
     }
   }
 
-  private final Map<Range, Message.Run> agreed = new LinkedHashMap<>();
+  /**
+   * An agreed digest.
+   *
+   * @param others for each sender, the other digest that it has vouched for, or null
+   */
+  // The array is never compared with equals.
+  @SuppressWarnings("ArrayRecordComponent")
+  private record Agreed(Message.Run run, byte[][] others) {}
+
+  private final Cluster senders;
+  private final Map<Range, Agreed> agreed = new LinkedHashMap<>();
 
   /** For each sender, the last of its digests that was found to be correct, or null. */
   private final Message.Run[] confirmed;
 
   private final VouchTally.DissentListener listener;
 
-  DissentDetector(int senders, VouchTally.DissentListener listener) {
-    this.confirmed = new Message.Run[senders];
+  private Dispute replacement;
+
+  DissentDetector(Cluster senders, VouchTally.DissentListener listener) {
+    this.senders = senders;
+    this.confirmed = new Message.Run[senders.size()];
     this.listener = listener;
   }
 
   void onAgreed(Message.Run run) {
-    agreed.put(new Range(run), run);
+    agreed.put(new Range(run), new Agreed(run, new byte[senders.size()][]));
     if (agreed.size() > MAX_DIGESTS) {
       agreed.remove(agreed.keySet().iterator().next());
     }
@@ -40,17 +58,29 @@ final class DissentDetector {
 
   /** Compares a sender's digest with the agreed one for the same entries, if there is one. */
   void check(int sender, Message.Run vouched) {
-    Message.Run expected = agreed.get(new Range(vouched));
+    Agreed expected = agreed.get(new Range(vouched));
     if (expected == null) {
       return;
     }
-    if (Arrays.equals(expected.digest(), vouched.digest())) {
-      confirmed[sender] = expected;
+    if (Arrays.equals(expected.run().digest(), vouched.digest())) {
+      confirmed[sender] = expected.run();
       return;
     }
     Message.Run prefix = confirmed[sender];
     boolean isNarrowed =
         prefix != null && prefix.first() == vouched.first() && prefix.last() < vouched.last();
-    listener.onDissent(sender, isNarrowed ? prefix.last() + 1 : vouched.first());
+    long sequence = isNarrowed ? prefix.last() + 1 : vouched.first();
+    listener.onDissent(sender, sequence);
+    expected.others()[sender] = vouched.digest();
+    IntPredicate agrees = id -> Arrays.equals(expected.others()[id], vouched.digest());
+    if (replacement == null && senders.stakeOf(agrees) >= senders.honestStake()) {
+      List<Integer> ids = IntStream.range(0, senders.size()).filter(agrees).boxed().toList();
+      replacement = new Dispute(sequence, ids, /* isReplacement= */ true);
+    }
+  }
+
+  /** Returns the first sign that enough senders have another log than before, or null. */
+  Dispute replacement() {
+    return replacement;
   }
 }

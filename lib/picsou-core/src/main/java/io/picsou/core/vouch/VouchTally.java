@@ -111,7 +111,7 @@ public final class VouchTally {
     this.senders = sending.size();
     this.store = store;
     this.listener = listener;
-    this.dissent = new DissentDetector(senders, dissenters);
+    this.dissent = new DissentDetector(sending, dissenters);
     this.claims = new int[senders + receiving.size()];
     this.highestClaims = new long[claims.length];
     this.upTo = upTo;
@@ -194,6 +194,11 @@ public final class VouchTally {
             .anyMatch(each -> each.vouched.last() >= sequence && each.voters.get(sender));
   }
 
+  /** Returns the senders that agree on other entries than were agreed before, or null. */
+  public Dispute replacement() {
+    return dissent.replacement();
+  }
+
   /** Returns the senders that contradict each other about the next entry alone, or null. */
   public Dispute dispute() {
     long next = upTo + 1;
@@ -208,7 +213,10 @@ public final class VouchTally {
             .toList();
     return camps.size() < 2
         ? null
-        : new Dispute(next, camps.stream().flatMapToInt(BitSet::stream).sorted().boxed().toList());
+        : new Dispute(
+            next,
+            camps.stream().flatMapToInt(BitSet::stream).sorted().boxed().toList(),
+            /* isReplacement= */ false);
   }
 
   /** Returns whether the stored entry matches an agreed digest. */

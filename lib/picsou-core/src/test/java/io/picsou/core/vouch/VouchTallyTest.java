@@ -103,12 +103,24 @@ class VouchTallyTest {
     vouches(Peer.sender(2), 1, 1, 0);
     assertThat(tally.dispute()).isNull();
     vouches(Peer.sender(1), 1, 1, 1);
-    assertThat(tally.dispute()).isEqualTo(new Dispute(1, List.of(1, 2)));
+    assertThat(tally.dispute()).isEqualTo(new Dispute(1, List.of(1, 2), false));
     assertThat(dissent).isEmpty();
 
     vouches(Peer.sender(0), 1, 1, 0);
     assertThat(tally.dispute()).isNull();
     assertThat(dissent).containsExactly("1 at 1");
+  }
+
+  @Test
+  void twoSendersThatAgreeOnOtherEntriesThanBeforeShowAReplacedLog() {
+    vouches(Peer.sender(0), 1, 256, 0);
+    vouches(Peer.sender(1), 1, 256, 0);
+    vouches(Peer.sender(0), 1, 256, 1);
+    vouches(Peer.sender(1), 1, 256, 2);
+    assertThat(tally.replacement()).isNull();
+
+    vouches(Peer.sender(3), 1, 256, 1);
+    assertThat(tally.replacement()).isEqualTo(new Dispute(1, List.of(0, 3), true));
   }
 
   @Test

@@ -42,7 +42,7 @@ final class FileCopy implements CopyOfLog {
     try {
       content.advanceTo(file.applied(), null);
     } catch (IOException e) {
-      throw new RsmException("cannot read the first entries of " + path + ": " + e, true, e);
+      throw unreadable(e);
     }
     requireMatch(content.fingerprint(), fingerprint);
     requireMatch(announced, fingerprint);
@@ -54,6 +54,10 @@ final class FileCopy implements CopyOfLog {
               + " copy, set file.format=lines and another file.path. To keep it, set file.format=records",
           path);
     }
+  }
+
+  private RsmException unreadable(IOException cause) {
+    return new RsmException("cannot read the first entries of " + path + ": " + cause, true, cause);
   }
 
   private void requireMatch(LogFingerprint own, LogFingerprint arrived) {
@@ -73,7 +77,26 @@ final class FileCopy implements CopyOfLog {
 
   @Override
   public void apply(Frame run) throws InterruptedException {
+    if (announced.length() > 0 && LogFingerprint.nextGrowth(file.applied()) <= run.last()) {
+      requireContinuation(run);
+    }
     file.apply(run);
+  }
+
+  /**
+   * The last entries of a young copy are covered only by a checksum that needs the next ones too.
+   */
+  private void requireContinuation(Frame run) throws InterruptedException {
+    file.flush();
+    long last = file.applied();
+    try {
+      if (run.last() > last) {
+        Frame next = run.slice(Math.max(run.first(), last + 1), run.last());
+        requireMatch(content.continuedWith(last, next), announced);
+      }
+    } catch (IOException e) {
+      throw unreadable(e);
+    }
   }
 
   @Override

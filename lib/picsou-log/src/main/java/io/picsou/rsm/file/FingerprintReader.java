@@ -50,6 +50,21 @@ final class FingerprintReader {
     }
   }
 
+  /**
+   * Returns the fingerprint that the log would have if it continued after an entry with a frame.
+   */
+  LogFingerprint continuedWith(long last, Frame next) throws IOException {
+    LogFingerprint.Builder builder = new LogFingerprint.Builder();
+    Path first = Files.isDirectory(log) ? Segments.file(log, 1) : log;
+    if (last > 0 && Files.exists(first)) {
+      try (FileChannel channel = FileChannel.open(first)) {
+        add(first, format, channel, last, builder);
+      }
+    }
+    builder.add(next);
+    return builder.build();
+  }
+
   private LogFingerprint read(long last) throws IOException {
     if (!Files.isDirectory(log)) {
       return scan(log, format, last);
@@ -84,6 +99,13 @@ final class FingerprintReader {
   private static LogFingerprint scan(Path file, FileFormat format, FileChannel channel, long last)
       throws IOException {
     LogFingerprint.Builder builder = new LogFingerprint.Builder();
+    add(file, format, channel, last, builder);
+    return format == FileFormat.LINES ? builder.buildForText() : builder.build();
+  }
+
+  private static void add(
+      Path file, FileFormat format, FileChannel channel, long last, LogFingerprint.Builder builder)
+      throws IOException {
     EntryScanner scanner = format.scanner(file, channel, format.headerBytes(), 1);
     try {
       boolean needsMore = true;
@@ -97,6 +119,5 @@ final class FingerprintReader {
     } catch (RsmException e) {
       // Damage in entries that were replicated long ago must not stop the later ones.
     }
-    return format == FileFormat.LINES ? builder.buildForText() : builder.build();
   }
 }

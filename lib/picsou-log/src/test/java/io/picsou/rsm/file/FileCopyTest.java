@@ -63,6 +63,21 @@ class FileCopyTest {
     }
   }
 
+  @ParameterizedTest
+  @EnumSource(FileFormat.class)
+  void aYoungCopyIsComparedTogetherWithTheEntriesThatWouldContinueIt(FileFormat format)
+      throws Exception {
+    try (CopyOfLog copy = open(directory.resolve("b"), format)) {
+      copy.apply(lines("order", 1, 12));
+      copy.requireLog(fingerprint("invoice", 500));
+
+      assertThatThrownBy(() -> copy.apply(lines("invoice", 13, 500)))
+          .hasMessageContaining("another log");
+      copy.flush();
+      assertThat(copy.applied()).isEqualTo(12);
+    }
+  }
+
   @Test
   void entriesOfTwoLogsAreRefusedBeforeEitherIsWritten() {
     try (CopyOfLog copy = open(directory.resolve("b"), FileFormat.LINES)) {

@@ -202,9 +202,7 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     for (Evidence next = core.pollEvidence(); next != null; next = core.pollEvidence()) {
       report(next, "entry " + next.sequence());
     }
-    if (core instanceof Dispute.Observer receiver) {
-      network.differences().onDispute(receiver.dispute());
-    }
+    network.differences().onDispute(dispute());
     application.publish();
     counters = network.counters(evidence);
     long untilSample = paths == null ? Long.MAX_VALUE : paths.sample(nowNanos);
@@ -214,6 +212,17 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     return Math.min(
         Math.min(untilSample, network.idleNanos(nowNanos)),
         PeerNetwork.until(core.nextDeadlineNanos(), nowNanos));
+  }
+
+  /**
+   * Returns the dispute that stops delivery, or null. Only the entries of a log file, which has a
+   * fingerprint, must be the same whenever they are read again.
+   */
+  Dispute dispute() {
+    Dispute found = core instanceof Dispute.Observer receiver ? receiver.dispute() : null;
+    return found != null && found.isReplacement() && network.fingerprint().length() == 0
+        ? null
+        : found;
   }
 
   /** Moves the core's outgoing messages to the peers' outboxes. */

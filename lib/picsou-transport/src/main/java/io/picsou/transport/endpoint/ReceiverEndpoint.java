@@ -5,6 +5,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.ReceiverCounters;
 import io.picsou.core.protocol.ReceiverProtocol;
+import io.picsou.core.protocol.internal.Dispute;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.transport.EndpointOptions;
 import io.picsou.transport.NetworkCounters;
@@ -220,6 +221,10 @@ public class ReceiverEndpoint implements AutoCloseable {
       if (reached > durableInCore) {
         durableInCore = reached;
         core.durable(reached, nowNanos);
+      }
+      Dispute dispute = loop.dispute();
+      if (dispute != null && dispute.isReplacement()) {
+        return false;
       }
       backedUp = true; // set before the room is read, so that a concurrent poll wakes the driver
       deliver(deliveries.roomBytes());

@@ -36,6 +36,8 @@ public final class LogDifferences {
   /** The findings of the current dispute. They end with it. */
   private volatile Map<Peer, Finding> disputed = Map.of();
 
+  private boolean isReplaced;
+
   LogDifferences(Link link) {
     this.link = link;
   }
@@ -48,7 +50,7 @@ public final class LogDifferences {
     }
     Peer peer = evidence.peer();
     long entry = evidence.sequence();
-    if (isFirst(peer, entry)) {
+    if (!isReplaced && isFirst(peer, entry)) {
       report(peer, entry, describe(evidence));
     }
     return true;
@@ -74,7 +76,7 @@ public final class LogDifferences {
    */
   String onRefused(Peer peer, long entry, String where) {
     String reason =
-        ("The log of %s of link %s differs from the receiver's log %s, so that replica is refused."
+        ("The log of %s of link %s differs %s from the log that has arrived so far, so that replica is refused."
                 + " Either its log was changed or replaced, or it belongs to another link with the"
                 + " same picsou.link.id. See docs/troubleshooting.md#another-log")
             .formatted(peer, link.id(), where);
@@ -101,17 +103,24 @@ public final class LogDifferences {
   public void onDispute(Dispute dispute) {
     if (dispute == null) {
       disputed = Map.of();
+      isReplaced = false;
       return;
     }
+    isReplaced = dispute.isReplacement();
+    if (isReplaced) {
+      findings.clear(); // Nobody was outvoted.
+    }
     List<Peer> senders = dispute.senders().stream().map(Peer::sender).toList();
+    String names = senders.stream().map(Peer::toString).collect(Collectors.joining(" and "));
     String text =
-        ("Link %s has stopped at entry %d, because the logs of %s differ there, and too few senders"
-                + " agree to outvote the others. Start any sender that is down. %s")
-            .formatted(
-                link.id(),
-                dispute.sequence(),
-                senders.stream().map(Peer::toString).collect(Collectors.joining(" and ")),
-                REPAIR);
+        dispute.isReplacement()
+            ? ("Link %s has stopped, because %s now have another log than the one that was delivered. It"
+                    + " differs near entry %d, as it does if it was restored from a backup. See"
+                    + " docs/troubleshooting.md#another-log")
+                .formatted(link.id(), names, dispute.sequence())
+            : ("Link %s has stopped at entry %d, because the logs of %s differ there, and too few senders"
+                    + " agree to outvote the others. Start any sender that is down. %s")
+                .formatted(link.id(), dispute.sequence(), names, REPAIR);
     Finding finding = new Finding(dispute.sequence(), text);
     if (!disputed.containsValue(finding)) {
       LOG.warn("{}", text);
