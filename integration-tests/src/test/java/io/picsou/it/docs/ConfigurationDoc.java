@@ -86,6 +86,7 @@ final class ConfigurationDoc {
       | source, sink | `io.picsou:type=sink,connector="NAME",partition=0` |
       | sender, receiver | `io.picsou:type=sender,link="LINK",replica=0` |
       | sender-peer, receiver-peer | `io.picsou:type=sender-peer,link="LINK",replica=0,peer=receiver-1` |
+      | position | `io.picsou:type=position,role="writer",name="NAME",log="LOG",topic="TOPIC",partition=0`, over JMX only. The role is `reader`, `receiver`, `sender` or `writer`. |
 
       | Type | Metric | Description |
       | --- | --- | --- |
