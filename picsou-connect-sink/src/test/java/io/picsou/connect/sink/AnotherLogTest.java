@@ -13,19 +13,23 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.function.LongFunction;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A partition repeats sequence numbers, because a source without an offset has read a file. */
 class AnotherLogTest {
-  private static final LongFunction<String> ORDERS = k -> "order " + k;
-  private static final LongFunction<String> INVOICES = k -> "invoice " + k;
+  private enum Log {
+    ORDERS,
+    INVOICES,
+    /** It has the fingerprint of the orders, and one in ten of their later lines. */
+    RESTORED;
 
-  /** It has the fingerprint of the orders, and one line in ten of their later ones. */
-  private static final LongFunction<String> RESTORED =
-      k -> k <= 1_100 || k % 10 == 0 ? ORDERS.apply(k) : "restored " + k;
+    String line(long k) {
+      boolean isShared = this == RESTORED && (k <= 1_100 || k % 10 == 0);
+      return (isShared ? ORDERS : this) + " " + k;
+    }
+  }
 
   private final Map<String, String> settings =
       new HashMap<>(
@@ -49,10 +53,10 @@ class AnotherLogTest {
   }
 
   /** Appends what a source writes for some lines of a file. */
-  private void append(LongFunction<String> file, long first, long last) {
+  private void append(Log file, long first, long last) {
     LogFingerprint.Builder fingerprint = new LogFingerprint.Builder();
     for (long k = 1; k <= last; k++) {
-      Entry entry = Entry.of(k, file.apply(k).getBytes(UTF_8));
+      Entry entry = Entry.of(k, file.line(k).getBytes(UTF_8));
       fingerprint.add(Frame.of(List.of(entry)));
       if (k >= first) {
         long offset = worker.topic.isEmpty() ? 0 : worker.topic.lastKey() + 1;
@@ -73,8 +77,8 @@ class AnotherLogTest {
 
   @Test
   void aSenderFinishesTheOldLogAndThenFails() {
-    append(ORDERS, 1, 100);
-    append(INVOICES, 1, 300);
+    append(Log.ORDERS, 1, 100);
+    append(Log.INVOICES, 1, 300);
     startSender(false);
     worker.rounds(3);
     assertThat(sender.offered).isEqualTo(100);
@@ -87,10 +91,10 @@ class AnotherLogTest {
 
   @Test
   void aRestartedSenderFindsTheOldLogBeforeItsPosition() {
-    append(ORDERS, 1, 1_500);
+    append(Log.ORDERS, 1, 1_500);
     startSender(false);
     sendAndCommit(4);
-    append(RESTORED, 1, 2_000);
+    append(Log.RESTORED, 1, 2_000);
 
     startSender(false);
     assertThatThrownBy(() -> sendAndCommit(10)).hasMessageContaining("differ in entry 1437");
@@ -99,10 +103,10 @@ class AnotherLogTest {
 
   @Test
   void aResetOfTheSameLogContinues() {
-    append(ORDERS, 1, 1_500);
+    append(Log.ORDERS, 1, 1_500);
     startSender(false);
     sendAndCommit(4);
-    append(ORDERS, 1, 1_600);
+    append(Log.ORDERS, 1, 1_600);
 
     startSender(false);
     sendAndCommit(10);
@@ -113,8 +117,8 @@ class AnotherLogTest {
   @Test
   void transformationsMayRewriteEntries() {
     settings.put("transforms", "mask");
-    append(ORDERS, 1, 100);
-    append(INVOICES, 1, 300);
+    append(Log.ORDERS, 1, 100);
+    append(Log.INVOICES, 1, 300);
     startSender(false);
     sendAndCommit(3);
 
@@ -127,12 +131,12 @@ class AnotherLogTest {
   void noRestartLetsANewEntryOfAnotherLogPass() {
     for (int seed = 0; seed < 60; seed++) {
       Random random = new Random(seed);
-      LongFunction<String> next = List.of(ORDERS, INVOICES, RESTORED).get(seed % 3);
+      Log next = List.of(Log.ORDERS, Log.INVOICES, Log.RESTORED).get(seed % 3);
       worker.topic.clear();
       worker.committed = 0;
       worker.batch = 50 + random.nextInt(500);
       startSender(true);
-      write(ORDERS, 1_500, random);
+      write(Log.ORDERS, 1_500, random);
       long highest = write(next, 2_000, random);
 
       assertThat(highest).as("seed %d", seed).isLessThanOrEqualTo(seed % 3 == 0 ? 2_000 : 1_500);
@@ -142,7 +146,7 @@ class AnotherLogTest {
   }
 
   /** Writes a whole file to the topic, and returns the highest entry that a sender was offered. */
-  private long write(LongFunction<String> file, long lines, Random random) {
+  private long write(Log file, long lines, Random random) {
     long highest = 0;
     for (long written = 0; written < lines; ) {
       long first = 1 + (random.nextInt(4) == 0 ? random.nextLong(written + 1) : written);
@@ -166,14 +170,14 @@ class AnotherLogTest {
     Path copy = directory.resolve("b.txt");
     Map<String, String> writer =
         Map.of("topics", "log", "file.path", copy.toString(), "file.format", "lines");
-    append(ORDERS, 1, 100);
+    append(Log.ORDERS, 1, 100);
     FileSinkTask first = new FileSinkTask();
     worker.run(first, writer);
     worker.round();
     worker.commit();
     first.stop();
     worker.topic.headMap(99L).clear();
-    append(INVOICES, 101, 200);
+    append(Log.INVOICES, 101, 200);
 
     FileSinkTask second = new FileSinkTask();
     worker.run(second, writer);
