@@ -4,15 +4,19 @@ import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.sink.internal.apply.GapPolicy;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
+import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.apply.CheckpointPoller;
 import io.picsou.rsm.etcd.internal.apply.EntryDecoder;
 import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.etcd.internal.apply.StandbyApplier;
+import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.drain.DrainResponder;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import io.picsou.rsm.etcd.internal.readiness.PeriodicRequest;
 import io.picsou.rsm.etcd.internal.readiness.StandbyHealth;
 import io.picsou.rsm.etcd.internal.records.DrainReport;
+import io.picsou.rsm.etcd.internal.records.GapRecord;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import java.util.ArrayList;
@@ -23,11 +27,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Applies revisions to etcd. */
 public final class EtcdSinkTask extends ApplierSinkTask {
   /** The age of the copy, which is NaN if it is unknown. The component name is the metric name. */
   private record Age(double copyAgeSeconds) {}
+
+  private static final Logger LOG = LoggerFactory.getLogger(EtcdSinkTask.class);
 
   private final int rank;
 
@@ -39,7 +47,15 @@ public final class EtcdSinkTask extends ApplierSinkTask {
 
   private boolean isDrained;
   private LinkId link = LinkId.UNKNOWN;
-  private EtcdApplier target;
+  private StandbyApplier.Shared target;
+
+  /** Null until the name of the log is known, and unless the sink belongs to a link. */
+  private GapRecord gap;
+
+  private KvClient gapClient;
+
+  /** The mod revision of the checkpoint at which a gap was last recorded, or 0. */
+  private long gapRecordedAt;
 
   /** Null until the name of the log is known. It outlives the applier, which may be reopened. */
   private volatile CopyAge age;
@@ -72,6 +88,7 @@ public final class EtcdSinkTask extends ApplierSinkTask {
   void prepare(AbstractConfig config, String rsm) {
     if (etcd == null) {
       etcd = startingAtMember(config, rank);
+      gapClient = new KvClient(etcd, TARGET_TIMEOUT);
     }
     if (age == null && !rsm.isEmpty()) {
       age = new CopyAge(etcd, new SinkKeys(etcd.appliedPrefix(), rsm).checkpoint());
@@ -147,10 +164,19 @@ public final class EtcdSinkTask extends ApplierSinkTask {
       return target.applied() > 0 && !target.isIncomplete();
     }
 
+    /** Writes the {@link GapRecord} once for each checkpoint. A failure never stops the sink. */
     @Override
     protected void onLastingGap() throws InterruptedException {
-      if (link.isKnown()) {
-        target.recordGap();
+      long writtenAt = target.progress();
+      if (gap == null || writtenAt == gapRecordedAt) {
+        return;
+      }
+      try {
+        gap.write(writtenAt);
+        gapRecordedAt = writtenAt;
+      } catch (RsmException e) {
+        gapRecordedAt = e.retriable() ? gapRecordedAt : writtenAt;
+        LOG.debug("{}", e.getMessage());
       }
     }
   }
@@ -174,15 +200,16 @@ public final class EtcdSinkTask extends ApplierSinkTask {
   EntryApplier open(AbstractConfig config, String rsm) {
     prepare(config, rsm);
     link = LinkId.ofTag(tag(config));
-    EtcdApplier applier = EtcdApplier.prepare(etcd, rsm, link, TARGET_TIMEOUT);
-    target = applier;
-    health =
-        () ->
-            new StandbyHealth(
-                applier.revisionGap(),
-                applier.targetDatabaseBytes(),
-                applier.sourceDatabaseBytes());
-    return StandbyApplier.of(applier, rank);
+    if (rsm.isEmpty()) {
+      target = new CheckpointPoller(etcd, TARGET_TIMEOUT);
+    } else {
+      target = EtcdApplier.prepare(etcd, rsm, link, TARGET_TIMEOUT);
+      gap =
+          link.isKnown() ? new GapRecord(gapClient, new SinkKeys(etcd.appliedPrefix(), rsm)) : null;
+    }
+    gapRecordedAt = 0;
+    health = target::health;
+    return StandbyApplier.of(target, rank);
   }
 
   @Override
@@ -193,6 +220,9 @@ public final class EtcdSinkTask extends ApplierSinkTask {
   @Override
   public void stop() {
     super.stop();
+    if (gapClient != null) {
+      gapClient.close();
+    }
     if (age != null) {
       age.close();
     }

@@ -2,6 +2,8 @@ package io.picsou.rsm.etcd;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
+import io.picsou.rsm.etcd.internal.apply.CheckpointPoller;
+import io.picsou.rsm.etcd.internal.apply.StandbyApplier.Shared;
 import java.time.Duration;
 
 /**
@@ -12,19 +14,24 @@ import java.time.Duration;
  */
 @Deprecated
 public final class EtcdApplier implements EntryApplier {
-  final io.picsou.rsm.etcd.internal.apply.EtcdApplier delegate;
+  final Shared delegate;
 
-  private EtcdApplier(io.picsou.rsm.etcd.internal.apply.EtcdApplier delegate) {
+  private EtcdApplier(Shared delegate) {
     this.delegate = delegate;
   }
 
   public static EtcdApplier open(EtcdConfig config, String rsmId) throws InterruptedException {
-    return new EtcdApplier(io.picsou.rsm.etcd.internal.apply.EtcdApplier.open(config, rsmId));
+    EtcdApplier applier =
+        prepare(config, rsmId, io.picsou.rsm.etcd.internal.apply.EtcdApplier.timeout(config));
+    io.picsou.rsm.etcd.internal.apply.EtcdApplier.refreshOrClose(applier.delegate);
+    return applier;
   }
 
   public static EtcdApplier prepare(EtcdConfig config, String rsmId, Duration timeout) {
     return new EtcdApplier(
-        io.picsou.rsm.etcd.internal.apply.EtcdApplier.prepare(config, rsmId, timeout));
+        rsmId.isEmpty()
+            ? new CheckpointPoller(config, timeout)
+            : io.picsou.rsm.etcd.internal.apply.EtcdApplier.prepare(config, rsmId, timeout));
   }
 
   public void refresh() throws InterruptedException {
@@ -36,15 +43,15 @@ public final class EtcdApplier implements EntryApplier {
   }
 
   public long revisionGap() {
-    return delegate.revisionGap();
+    return delegate.health().revisionGap();
   }
 
   public long sourceDatabaseBytes() {
-    return delegate.sourceDatabaseBytes();
+    return delegate.health().sourceDatabaseBytes();
   }
 
   public long targetDatabaseBytes() {
-    return delegate.targetDatabaseBytes();
+    return delegate.health().targetDatabaseBytes();
   }
 
   @Override

@@ -1,8 +1,6 @@
 package io.picsou.rsm.etcd.internal.apply;
 
 import com.google.protobuf.ByteString;
-import io.etcd.jetcd.api.Compare;
-import io.etcd.jetcd.api.RequestOp;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
@@ -18,18 +16,13 @@ import io.picsou.rsm.etcd.internal.conflict.TwoWayConflictResolver;
 import io.picsou.rsm.etcd.internal.lease.LeaseChanges;
 import io.picsou.rsm.etcd.internal.lease.LeaseHeaders;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
-import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
-import io.picsou.rsm.etcd.internal.records.GapRecord;
+import io.picsou.rsm.etcd.internal.readiness.StandbyHealth;
 import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.rsm.etcd.internal.records.PartialEntry;
-import io.picsou.rsm.etcd.internal.records.RevisionFloor;
-import io.picsou.rsm.etcd.internal.records.RoleRecord;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
-import io.picsou.rsm.etcd.internal.request.Requests;
-import io.picsou.rsm.etcd.internal.rewrite.OldKeyRewriter;
-import io.picsou.rsm.etcd.internal.scan.KeyCount;
+import io.picsou.rsm.etcd.internal.rewrite.SinkRewriter;
 import io.picsou.rsm.etcd.internal.timeline.DivergedException;
 import io.picsou.rsm.etcd.internal.timeline.HistoryGuard;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
@@ -39,11 +32,9 @@ import io.picsou.rsm.etcd.internal.write.IdleCheckpointTimer;
 import io.picsou.rsm.etcd.internal.write.LinkGuard;
 import io.picsou.rsm.etcd.internal.write.TooLargeException;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
-import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.slf4j.Logger;
@@ -66,7 +57,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   /**
    * An idle applier reads the checkpoint at this interval, to detect that the target was restored.
    */
-  private static final long CHECKPOINT_REFRESH_NANOS = Duration.ofSeconds(10).toNanos();
+  static final long CHECKPOINT_REFRESH_NANOS = Duration.ofSeconds(10).toNanos();
 
   /**
    * The maximum number of entries in one transaction. It also bounds entries without changes, which
@@ -91,17 +82,8 @@ public final class EtcdApplier implements StandbyApplier.Shared {
 
   private static final long UNKNOWN = -1;
 
-  /** An empty target with a lower revision than this was not bumped. */
-  private static final long MIN_BUMP = 1_000_000;
-
   private final KvClient target;
   private final SinkCheckpoint checkpoint;
-
-  /**
-   * Whether the applier has no log of its own, and only reports the highest checkpoint of all logs.
-   */
-  private final boolean tracksAnyLog;
-
   private final ByteString stateKey;
   private final EntryDecoder decoder;
   private final PendingEntries pending = new PendingEntries();
@@ -115,9 +97,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private final SnapshotChunkApplier chunks;
   private final TwoWayConflictResolver conflictResolver;
   private final SinkReadiness readiness;
-  private final RevisionFloor floor;
-  private final OldKeyRewriter oldKeys;
-  private final GapRecord gap;
+  private final SinkRewriter rewriter;
   private final IdleCheckpointTimer idleTimer =
       new IdleCheckpointTimer(Duration.ofSeconds(1), Duration.ofHours(1));
 
@@ -137,12 +117,6 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   /** Whether the caller has to repeat {@link #apply}, whose request may still be in flight. */
   private boolean isApplying;
 
-  /** The mod revision of the checkpoint at which a gap was last recorded, or 0. */
-  private long gapRecordedAt;
-
-  /** The revision of the target at which {@link #recordFloor} has last counted its keys. */
-  private long countedRevision;
-
   private final LinkId link;
 
   /** Whether the entries before the log's first snapshot are no basis for a complete copy. */
@@ -157,7 +131,6 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private EtcdApplier(EtcdConfig config, String rsmId, LinkId link, Duration timeout) {
     this.target = new KvClient(config, timeout);
     this.checkpoint = SinkCheckpoint.of(config.appliedPrefix(), rsmId);
-    this.tracksAnyLog = rsmId.isEmpty();
     ReservedKeys reserved = ReservedKeys.of(config.appliedPrefix());
     this.decoder = new EntryDecoder(target, reserved);
     int maxTxnOps = config.getInt(EtcdConfig.TXN_OPS);
@@ -166,8 +139,6 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     KeyIntervals scope = KeyIntervals.ALL.without(reserved.prefixes());
     SinkKeys sinkKeys = new SinkKeys(config.appliedPrefix(), rsmId);
     this.stateKey = sinkKeys.state();
-    this.gap = new GapRecord(target, sinkKeys);
-    this.floor = new RevisionFloor(sinkKeys.floor(), scope);
     this.writer =
         new CheckpointedWriter(
             target, config, checkpoint.key(), sinkKeys.scanned(), scope, timeout);
@@ -187,14 +158,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     this.conflictResolver =
         new TwoWayConflictResolver(target, checkpoint, rsmId, maxTxnOps, txnBytes);
     this.readiness = new SinkReadiness(config, rsmId);
-    this.oldKeys =
-        new OldKeyRewriter(
-            new RewriteHost(sinkKeys, reserved),
-            target,
-            config,
-            writer,
-            sinkKeys.rewrite(),
-            line -> LOG.info("etcd {}, log {}: {}", target, rsmId, line));
+    this.rewriter = new SinkRewriter(this::settle, target, config, writer, foreignKeys, sinkKeys);
   }
 
   /**
@@ -204,15 +168,22 @@ public final class EtcdApplier implements StandbyApplier.Shared {
    * @throws RsmException if etcd cannot be read within {@code etcd.unreachable.timeout.ms}
    */
   public static EtcdApplier open(EtcdConfig config, String rsmId) throws InterruptedException {
-    // A silent member fails only after the request timeout. The unreachable timeout starts then.
-    Duration timeout =
-        config
-            .getDuration(EtcdConfig.REQUEST_TIMEOUT)
-            .plus(config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT));
-    EtcdApplier applier = prepare(config, rsmId, timeout);
+    EtcdApplier applier = prepare(config, rsmId, timeout(config));
+    refreshOrClose(applier);
+    return applier;
+  }
+
+  /** A silent member fails only after the request timeout. The unreachable timeout starts then. */
+  public static Duration timeout(EtcdConfig config) {
+    return config
+        .getDuration(EtcdConfig.REQUEST_TIMEOUT)
+        .plus(config.getDuration(EtcdConfig.UNREACHABLE_TIMEOUT));
+  }
+
+  /** Reads the checkpoint of a new applier, and closes it if that fails. */
+  public static void refreshOrClose(StandbyApplier.Shared applier) throws InterruptedException {
     try {
-      applier.readCheckpoint();
-      return applier;
+      applier.refresh();
     } catch (RsmException | InterruptedException e) {
       applier.close();
       throw e;
@@ -223,8 +194,6 @@ public final class EtcdApplier implements StandbyApplier.Shared {
    * Creates an applier without contacting etcd, for callers that must not block for long. {@link
    * #applied} returns 0 until a call of {@link #keepUp} has succeeded.
    *
-   * @param rsmId the name of the log. If it is empty, {@link #applied} returns the highest
-   *     checkpoint of all logs, and the applier must not be used to apply entries.
    * @param timeout how long one call waits for etcd before it throws a retriable exception. The
    *     caller can repeat the call to keep waiting, any number of times.
    */
@@ -286,7 +255,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       requireOneCluster();
     }
     if (isChunk) {
-      recordFloor();
+      rewriter.recordFloorIfEmpty();
       flush();
       applyChunk(entry);
       return;
@@ -304,7 +273,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
         return;
       }
     }
-    recordFloor();
+    rewriter.recordFloorIfEmpty();
     ChangeSet changes = changesOf(entry);
     if (changes.leases().hasFact(SourceFact.TIME) && !acceptsHeartbeat()) {
       changes.leases().unsetFact(SourceFact.TIME);
@@ -332,21 +301,6 @@ public final class EtcdApplier implements StandbyApplier.Shared {
           "The sink does not fill an empty target, because " + split.get(), true, null);
     }
     isOneCluster = true;
-  }
-
-  /** Records before the first write that the target was bumped while it was empty. */
-  private void recordFloor() throws InterruptedException {
-    long revision = writer.revision();
-    if (writer.checkpoint().getVersion() == 0
-        && revision >= MIN_BUMP
-        && revision != countedRevision) {
-      // The record only saves time, so a failure must not keep the sink from its entry.
-      countedRevision = revision;
-      Long keys = Requests.ifAllowed(() -> KeyCount.of(target, floor.keys(), 0));
-      if (keys != null && keys == 0) {
-        floor.write(target, revision);
-      }
-    }
   }
 
   /**
@@ -381,24 +335,10 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     return pending.changes().leases().hasFact(SourceFact.TIME) || !isIncomplete();
   }
 
-  /** Reads whether the target is in the middle of a snapshot after a gap, or of a large entry. */
+  @Override
   public boolean isIncomplete() throws InterruptedException {
     ByteString state = target.get("reading the state of the copy", stateKey, 0).getValue();
     return PartialEntry.State.of(state) == PartialEntry.State.INCOMPLETE;
-  }
-
-  /** Writes the {@link GapRecord} once for each checkpoint. A failure never stops the sink. */
-  public void recordGap() throws InterruptedException {
-    long writtenAt = progress();
-    try {
-      if (writtenAt != gapRecordedAt) {
-        gap.write(writtenAt);
-        gapRecordedAt = writtenAt;
-      }
-    } catch (RsmException e) {
-      gapRecordedAt = e.retriable() ? gapRecordedAt : writtenAt;
-      LOG.debug("{}", e.getMessage());
-    }
   }
 
   /** Returns whether the changes can join the pending batch. */
@@ -540,7 +480,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
         || System.nanoTime() - lastResponseNanos >= CHECKPOINT_REFRESH_NANOS) {
       readCheckpoint();
     }
-    if (!hasReadLeases && applied > 0 && !tracksAnyLog) {
+    if (!hasReadLeases && applied > 0) {
       writer.leases(); // Loads the lease records, which an idle sink needs for its metrics.
       hasReadLeases = true;
     }
@@ -550,81 +490,24 @@ public final class EtcdApplier implements StandbyApplier.Shared {
 
   @Override
   public void rewriteOldKeys() throws InterruptedException {
-    if (!link.isKnown()
-        || applied <= 0
-        || isApplying
-        || !new RevisionGap(1, writer.revision()).isBumped()) {
-      return;
-    }
-    long writtenAt = progress();
-    try {
-      long shift =
-          Objects.requireNonNullElse(writer.leases().fact(SourceFact.SHIFT), -link.baseRevision());
-      oldKeys.runSlice(new RevisionGap(SourceFact.revisionOf(applied, shift), writer.revision()));
-    } catch (UnansweredException e) {
-      LOG.debug("etcd {}: writing old keys again is delayed: {}", target, e.getMessage());
-    } catch (RsmException e) {
-      // This work only saves time, so it must not keep the sink from its entries.
-      LOG.warn(
-          "etcd {}: writing old keys again has failed, and is retried: {}", target, e.getMessage());
-    }
-    if (progress() != writtenAt) {
-      updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), position());
+    if (link.isKnown() && applied > 0 && !isApplying) {
+      long writtenAt = progress();
+      if (rewriter.runSlice(applied, link.baseRevision())) {
+        overtaken = true;
+      }
+      if (progress() != writtenAt) {
+        updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), position());
+      }
     }
   }
 
-  /** Only the role record of a pair shows that the target is a standby, and which keys it gets. */
-  private final class RewriteHost implements OldKeyRewriter.Host {
-    private final SinkKeys keys;
-    private final ReservedKeys reserved;
-
-    RewriteHost(SinkKeys keys, ReservedKeys reserved) {
-      this.keys = keys;
-      this.reserved = reserved;
+  /** See {@link SinkRewriter.Applier#settle}. */
+  private boolean settle() throws InterruptedException {
+    if (overtaken || SinkCheckpoint.sequence(writer.checkpoint()) != applied) {
+      return false;
     }
-
-    @Override
-    public RevisionFloor floor() throws InterruptedException {
-      try {
-        RoleRecord role =
-            RoleRecord.parse(
-                target.get("reading the role record", keys.role(), 0).getValue().toStringUtf8());
-        return role.role() == RoleRecord.Role.STANDBY
-            ? new RevisionFloor(keys.floor(), role.scope().keys().without(reserved.prefixes()))
-            : null;
-      } catch (IllegalArgumentException e) {
-        return null;
-      }
-    }
-
-    @Override
-    public boolean prepare() throws InterruptedException {
-      if (overtaken || SinkCheckpoint.sequence(writer.checkpoint()) != applied) {
-        return false;
-      }
-      flush();
-      foreignKeys.refresh();
-      return !overtaken && !isIncomplete();
-    }
-
-    @Override
-    public boolean mayBeForeign(Page.Item key) {
-      return foreignKeys.mayBeForeign(key);
-    }
-
-    @Override
-    public Outcome write(ChangeSet changes, List<Compare> conditions, List<RequestOp> operations)
-        throws InterruptedException, TooLargeException {
-      Outcome outcome =
-          foreignKeys.tryWrite(
-              "writing old keys again",
-              writer.checkpoint().getValue(),
-              changes,
-              conditions,
-              operations);
-      overtaken |= outcome == Outcome.MOVED;
-      return outcome;
-    }
+    flush();
+    return !overtaken && !isIncomplete();
   }
 
   /** Deletes the lease records that earlier transactions had no room for. */
@@ -650,23 +533,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     }
   }
 
-  /**
-   * Returns by how many revisions the source is ahead of the target's own revision. Like the two
-   * database sizes, it is 0 while it is unknown or another applier is active, and any thread may
-   * read it.
-   */
-  public long revisionGap() {
-    return readiness.health().revisionGap();
-  }
-
-  /** Returns the bytes in use in the target's database. */
-  public long targetDatabaseBytes() {
-    return readiness.health().targetDatabaseBytes();
-  }
-
-  /** Returns the size of the source's database, which is reported as at least 16 MiB. */
-  public long sourceDatabaseBytes() {
-    return readiness.health().sourceDatabaseBytes();
+  @Override
+  public StandbyHealth health() {
+    return readiness.health();
   }
 
   @Override
@@ -693,11 +562,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   }
 
   private void readCheckpoint() throws InterruptedException {
-    updateApplied(
-        tracksAnyLog
-            ? checkpoint.highestSequence(target)
-            : SinkCheckpoint.sequence(writer.readCheckpoint()),
-        position());
+    updateApplied(SinkCheckpoint.sequence(writer.readCheckpoint()), position());
   }
 
   /**
@@ -710,11 +575,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private void updateApplied(long stored, long expected) {
     boolean exists = writer.checkpoint().getVersion() > 0;
     if (stored < applied || (hasCheckpoint && !exists)) {
-      throw new SetBackException(
-          "etcd %s: key %s says that entry %d was applied last, but it was entry %d: the cluster was"
-                  .formatted(target, checkpoint, stored, applied)
-              + " restored or recreated, or another client changed the key; restart the task to"
-              + " resume from there");
+      throw setBack(target, checkpoint, stored, applied);
     }
     if (applied != UNKNOWN && stored > expected) {
       LOG.debug("etcd {}: another applier has reached entry {} of {}", target, stored, checkpoint);
@@ -724,6 +585,14 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     applied = stored;
     hasCheckpoint = exists;
     pending.dropUpTo(stored);
+  }
+
+  static SetBackException setBack(KvClient target, SinkCheckpoint key, long stored, long applied) {
+    return new SetBackException(
+        "etcd %s: key %s says that entry %d was applied last, but it was entry %d: the cluster was"
+                .formatted(target, key, stored, applied)
+            + " restored or recreated, or another client changed the key; restart the task to"
+            + " resume from there");
   }
 
   @Override

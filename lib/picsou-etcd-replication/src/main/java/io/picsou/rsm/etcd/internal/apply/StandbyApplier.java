@@ -5,6 +5,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdRevision;
+import io.picsou.rsm.etcd.internal.readiness.StandbyHealth;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.LongSupplier;
@@ -41,7 +42,7 @@ public final class StandbyApplier implements EntryApplier {
   private static final Logger LOG = LoggerFactory.getLogger(StandbyApplier.class);
 
   /** An applier that detects other appliers of the same log. */
-  interface Shared extends EntryApplier {
+  public interface Shared extends EntryApplier {
     /** Reads the checkpoint again, without writing anything. */
     void refresh() throws InterruptedException;
 
@@ -56,6 +57,16 @@ public final class StandbyApplier implements EntryApplier {
 
     /** Spends a moment on the old keys of a bumped standby. Only the active applier does that. */
     default void rewriteOldKeys() throws InterruptedException {}
+
+    /** Reads whether the target is in the middle of a snapshot after a gap, or of a large entry. */
+    default boolean isIncomplete() throws InterruptedException {
+      return false;
+    }
+
+    /** Returns the metrics, which are 0 while another applier is active. Any thread may call it. */
+    default StandbyHealth health() {
+      return StandbyHealth.UNKNOWN;
+    }
   }
 
   private final Shared applier;
@@ -94,7 +105,7 @@ public final class StandbyApplier implements EntryApplier {
    * @param rank extends the takeover timeout. Give each applier a different rank, so that they do
    *     not all take over at once.
    */
-  public static StandbyApplier of(EtcdApplier applier, int rank) {
+  public static StandbyApplier of(Shared applier, int rank) {
     return new StandbyApplier(
         applier, TAKEOVER_DELAY.plus(DELAY_PER_RANK.multipliedBy(rank)), System::nanoTime);
   }

@@ -9,6 +9,7 @@
  * SnapshotGuard} checks that the snapshot may overwrite the target, and {@link
  * SnapshotChunkApplier} writes the keys that differ. {@link BackupAdoption} handles a target that
  * was restored from a backup of the source, and {@link SinkReadiness} reports how ready the target
- * is for a promotion.
+ * is for a promotion. A {@link CheckpointPoller} stands in for the applier until a record names the
+ * log.
  */
 package io.picsou.rsm.etcd.internal.apply;
