@@ -56,6 +56,7 @@ public final class EtcdConfig {
   public static final String TXN_OPS = "etcd.txn.max.ops";
   public static final String TXN_BYTES = "etcd.txn.batch.bytes";
   public static final String MERGE_WHEN_LAGGING = "etcd.merge.when.lagging";
+  public static final String REWRITE_OLD_KEYS = "etcd.rewrite.old.keys";
 
   /**
    * The default prefix of checkpoints. Readers treat a revision that writes a key with this prefix
@@ -208,6 +209,11 @@ public final class EtcdConfig {
   /** Whether a sink that lags may write only the last of several changes of one key. */
   public boolean mergesWhenLagging() {
     return config.getBoolean(MERGE_WHEN_LAGGING);
+  }
+
+  /** Returns whether replication writes the old keys of a bumped standby again. */
+  public boolean rewritesOldKeys() {
+    return config.getBoolean(REWRITE_OLD_KEYS);
   }
 
   /** Returns whether a reader that has missed revisions resumes with a snapshot. */

@@ -254,6 +254,11 @@ final class EtcdConfigDefinition {
             "Whether a sink that lags writes only the last of several changes of one key. With"
                 + " false, watchers of the target see every change, but a key that changes often"
                 + " makes the lag grow without bound.");
+    Setting.inPlace(def, EtcdConfig.REWRITE_OLD_KEYS, Type.BOOLEAN, true)
+        .documentedAs(
+            "Whether the sink of a pair writes the old keys of a bumped standby again, which"
+                + " shortens its promotion. Set it to false if the standby feeds a cluster that has"
+                + " no room for a second revision of each key.");
     ValidString choices = ValidString.in("fail", SettingValues.REPLACE);
     Setting.inPlace(def, EtcdConfig.FOREIGN_KEYS, Type.STRING, "fail")
         .valid(choices)

@@ -47,7 +47,7 @@ final class ConnectOptions {
     PairSession session =
         new PairSession(pair, login.security(), out, Duration.ofSeconds(timeoutSeconds), lost);
     session.allowChanges(!dryRun);
-    session.confirmWith(Confirmation::ask);
+    session.confirmWith(Confirmation::ask, Confirmation.isPossible());
     if (!needsWorkers) {
       session.makeWorkersOptional();
     }

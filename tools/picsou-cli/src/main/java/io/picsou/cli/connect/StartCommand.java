@@ -77,7 +77,9 @@ final class StartCommand implements Callable<Integer> {
         executor.dryRun(request);
       } else {
         executor.run(request);
-        executor.awaitRewrite();
+        if (wanted.rewritesOldKeys()) {
+          executor.awaitRewrite();
+        }
         executor.recommendBump();
       }
     }

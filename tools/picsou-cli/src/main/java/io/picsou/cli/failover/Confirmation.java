@@ -9,6 +9,11 @@ public final class Confirmation {
 
   private Confirmation() {}
 
+  /** Returns whether there is a terminal to ask at. */
+  public static boolean isPossible() {
+    return Terminal.console() != null;
+  }
+
   /** Returns true if the operator answers yes, or if there is no terminal to ask at. */
   public static boolean ask(String question) {
     Console console = Terminal.console();

@@ -267,6 +267,11 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
   }
 
   @Override
+  public boolean isInteractive() {
+    return Confirmation.isPossible();
+  }
+
+  @Override
   public boolean confirm(String question) {
     return out.whileMuted(() -> Confirmation.ask(question));
   }

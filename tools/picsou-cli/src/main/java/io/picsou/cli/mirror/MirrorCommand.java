@@ -98,6 +98,17 @@ public final class MirrorCommand implements Callable<Integer> {
               + " unknown. Default: ${DEFAULT-VALUE}")
   private int heartbeatSeconds;
 
+  @Option(
+      names = "--rewrite-old-keys",
+      paramLabel = "true|false",
+      arity = "1",
+      defaultValue = "true",
+      description =
+          "Whether to write the old keys of TO again after a bump, which shortens its promotion. Use"
+              + " false if TO feeds a cluster that has no room for a second revision of each key."
+              + " Default: ${DEFAULT-VALUE}")
+  private boolean rewritesOldKeys;
+
   @Mixin private RescueOptions rescue;
 
   @Option(
@@ -209,14 +220,20 @@ public final class MirrorCommand implements Callable<Integer> {
     if (heartbeatSeconds < 0) {
       throw new ParameterException(spec.commandLine(), "--heartbeat-interval must not be negative");
     }
-    MirrorEnd source = sourceLogin.connect("FROM", from);
-    Map<String, String> withHeartbeat = new HashMap<>(source.settings());
-    withHeartbeat.put(EtcdConfig.HEARTBEAT_INTERVAL, Long.toString(heartbeatSeconds * 1_000L));
     return new MirrorSettings(
-        new MirrorEnd(withHeartbeat, source.names()),
-        targetLogin.connect("TO", to),
+        with(
+            sourceLogin.connect("FROM", from),
+            EtcdConfig.HEARTBEAT_INTERVAL,
+            heartbeatSeconds * 1_000L),
+        with(targetLogin.connect("TO", to), EtcdConfig.REWRITE_OLD_KEYS, rewritesOldKeys),
         prefix,
         toPrefix == null ? prefix : toPrefix,
         replace);
+  }
+
+  private static MirrorEnd with(MirrorEnd end, String setting, Object value) {
+    Map<String, String> settings = new HashMap<>(end.settings());
+    settings.put(setting, value.toString());
+    return new MirrorEnd(settings, end.names());
   }
 }

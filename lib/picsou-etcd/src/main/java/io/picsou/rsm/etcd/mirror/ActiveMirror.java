@@ -343,7 +343,8 @@ final class ActiveMirror implements AutoCloseable {
         context.checkStopped();
         trackRaft(raft.poll());
         beginLeaseRecords();
-        readiness.update(new RevisionGap(sourceRevision(), target.revision()));
+        readiness.update(
+            new RevisionGap(sourceRevision(), target.revision()), target.supersededBytes());
         context.setPhase(checkpoint.complete() ? Phase.FOLLOWING : Phase.COPYING);
         applyPrefetched(prefetcher);
         if (!checkpoint.complete()) {

@@ -21,7 +21,8 @@ final class MirrorReadiness implements AutoCloseable {
     this.targetStatus = new StatusPoller(target);
   }
 
-  void update(RevisionGap gap) throws InterruptedException {
+  void update(RevisionGap gap, long supersededBytes) throws InterruptedException {
+    context.monitor().allowFor(supersededBytes);
     long sourceBytes = sourceStatus.poll().getDbSize();
     long targetBytes = targetStatus.poll().getDbSizeInUse();
     context.monitor().update(gap, sourceBytes, targetBytes, System.nanoTime());

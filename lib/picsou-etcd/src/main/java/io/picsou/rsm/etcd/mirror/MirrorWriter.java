@@ -77,6 +77,7 @@ final class MirrorWriter implements AutoCloseable {
             end.config(),
             writer,
             range.stateKeys().rewrite(),
+            range.stateKeys().superseded(),
             context::log);
   }
 
@@ -304,6 +305,11 @@ final class MirrorWriter implements AutoCloseable {
       // This work only saves time, so it must not stop the mirror.
       context.log("warning: writing old keys again has failed: " + e.getMessage());
     }
+  }
+
+  /** See {@link OldKeyRewriter#supersededBytes}. */
+  long supersededBytes() {
+    return oldKeys.supersededBytes();
   }
 
   private final class RewriteHost implements OldKeyRewriter.Host {

@@ -58,6 +58,7 @@ public final class PairSession implements Operator, AutoCloseable {
   private final DrainRequests drainRequests = new DrainRequests(this, Time.SYSTEM);
   private Promotion promotion = new Promotion(Set.of());
   private Predicate<String> confirmation = question -> false;
+  private boolean isInteractive;
   private boolean mayChange;
 
   /** The side that a failover moves the clients away from, or null. */
@@ -162,8 +163,14 @@ public final class PairSession implements Operator, AutoCloseable {
   }
 
   /** Sets who answers the questions before a promotion. Without it, the answer is no. */
-  public void confirmWith(Predicate<String> operator) {
+  public void confirmWith(Predicate<String> operator, boolean hasTerminal) {
     confirmation = operator;
+    isInteractive = hasTerminal;
+  }
+
+  @Override
+  public boolean isInteractive() {
+    return isInteractive;
   }
 
   /** Takes note of connectors that belong to the pair. */

@@ -257,6 +257,12 @@ public record PairLink(
     return sideOf(role).settings().containsKey(role.topicSetting());
   }
 
+  /** Whether the sink writes the old keys of a bumped standby again. */
+  public boolean rewritesOldKeys() {
+    String value = settings(ConnectorRole.ETCD_SINK).getOrDefault(EtcdConfig.REWRITE_OLD_KEYS, "");
+    return !value.strip().equalsIgnoreCase("false");
+  }
+
   /** Whether the pair file has a setting for a connector. */
   public boolean isSetInFile(ConnectorRole role, String key) {
     return role.accepts(key)

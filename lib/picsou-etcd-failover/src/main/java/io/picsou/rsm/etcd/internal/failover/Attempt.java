@@ -94,9 +94,14 @@ final class Attempt implements AutoCloseable {
     return Outcome.DONE;
   }
 
-  /** Otherwise the promotion would write the remaining old keys while clients wait. */
+  /**
+   * While clients still run, this shortens their outage. Once they have stopped, the promotion
+   * writes the remaining keys faster than replication does.
+   */
   private void awaitRewrite() throws InterruptedException {
-    if (!catchUp.hasReadAhead() && !context.promotionCheck().promotion().skips(Skip.REWRITE)) {
+    if (context.operator().isInteractive()
+        && !catchUp.hasReadAhead()
+        && !context.promotionCheck().promotion().skips(Skip.REWRITE)) {
       new RewriteWait(context.target(), context.operator())
           .runIfBegun(new RevisionGap(observed.source().revision(), observed.target().revision()));
     }

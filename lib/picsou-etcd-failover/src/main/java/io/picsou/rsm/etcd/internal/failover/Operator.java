@@ -34,6 +34,14 @@ public interface Operator extends ProgressListener {
     return true;
   }
 
+  /**
+   * Returns whether somebody answers {@link #confirm}. Otherwise the clients were stopped before
+   * the command began, and already wait for it.
+   */
+  default boolean isInteractive() {
+    return false;
+  }
+
   /** Returns the promotion with the operator's options. All ranges of a command must share it. */
   default Promotion promotion() {
     return new Promotion(Set.of());

@@ -485,7 +485,8 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       hasReadLeases = true;
     }
     deleteStaleLeases();
-    readiness.update(writer.cachedLeases(), applied(), writer.revision());
+    readiness.update(
+        writer.cachedLeases(), applied(), writer.revision(), rewriter.supersededBytes());
   }
 
   @Override

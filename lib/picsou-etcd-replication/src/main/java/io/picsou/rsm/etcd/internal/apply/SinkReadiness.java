@@ -36,8 +36,10 @@ public final class SinkReadiness implements AutoCloseable {
    * @param leases null while another replica applies the log, and thus reports the metrics
    * @param applied the last sequence number that was applied
    * @param revision the revision of the target
+   * @param supersededBytes see {@link StandbyMonitor#allowFor}
    */
-  public void update(LeaseLedger leases, long applied, long revision) throws InterruptedException {
+  public void update(LeaseLedger leases, long applied, long revision, long supersededBytes)
+      throws InterruptedException {
     if (leases == null) {
       monitor.update(new RevisionGap(0, 0), 0, 0, System.nanoTime());
       return;
@@ -47,6 +49,7 @@ public final class SinkReadiness implements AutoCloseable {
     // A log that has sent its shift also reports its size, unless the database is small.
     long unreported = shift == null ? 0 : StandbyHealth.MIN_SOURCE_BYTES;
     StatusResponse response = status.poll();
+    monitor.allowFor(supersededBytes);
     monitor.checkQuota(response, System.nanoTime());
     monitor.update(
         new RevisionGap(SourceFact.revisionOf(applied, shift), revision),

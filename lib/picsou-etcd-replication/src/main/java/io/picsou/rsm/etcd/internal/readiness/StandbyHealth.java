@@ -6,7 +6,7 @@ package io.picsou.rsm.etcd.internal.readiness;
  * @param revisionGap the {@link RevisionGap#size} of the gap to the source
  * @param targetDatabaseBytes the bytes in use in the standby's database, which a compaction reduces
  * @param sourceDatabaseBytes the size of the source's database file, rounded up to {@link
- *     #MIN_SOURCE_BYTES} if it is smaller
+ *     #MIN_SOURCE_BYTES} if it is smaller, plus the bytes of {@link StandbyMonitor#allowFor}
  */
 public record StandbyHealth(long revisionGap, long targetDatabaseBytes, long sourceDatabaseBytes) {
   public static final StandbyHealth UNKNOWN = new StandbyHealth(0, 0, 0);

@@ -21,6 +21,7 @@ public final class StandbyMonitor {
   private final Warning sizeWarning;
   private final Warning quotaWarning;
   private volatile StandbyHealth health = StandbyHealth.UNKNOWN;
+  private long supersededBytes;
 
   /** Creates a monitor that passes each kind of warning to the consumer at most once an hour. */
   public StandbyMonitor(Consumer<String> warn) {
@@ -30,13 +31,25 @@ public final class StandbyMonitor {
   }
 
   /**
+   * Sets how many bytes the standby holds twice, because replication has written its old keys
+   * again. They count as part of the source's size, so that neither a warning nor an alert blames
+   * them.
+   */
+  public void allowFor(long bytes) {
+    supersededBytes = bytes;
+  }
+
+  /**
    * Updates the metrics with new measurements, and emits any warning that is due.
    *
    * @param sourceBytes the size of the source's database, or 0 if it is unknown
    * @param targetBytes the bytes in use in the standby's database, or 0 if that is unknown
    */
   public void update(RevisionGap gap, long sourceBytes, long targetBytes, long nowNanos) {
-    long source = sourceBytes == 0 ? 0 : Math.max(sourceBytes, StandbyHealth.MIN_SOURCE_BYTES);
+    long source =
+        sourceBytes == 0
+            ? 0
+            : Math.max(sourceBytes, StandbyHealth.MIN_SOURCE_BYTES) + supersededBytes;
     health = new StandbyHealth(gap.size(), targetBytes, source);
     if (gapWarning.isDue(!gap.isClosable(), nowNanos)) {
       gapWarning.warn.accept(gap.warning());
@@ -54,7 +67,8 @@ public final class StandbyMonitor {
   /** Warns if the standby has too little room for a promotion, as far as its status shows that. */
   public void checkQuota(StatusResponse standby, long nowNanos) {
     long quota = Quota.of(standby);
-    if (quotaWarning.isDue(quota > 0 && standby.getDbSizeInUse() > quota / 3, nowNanos)) {
+    if (quotaWarning.isDue(
+        quota > 0 && standby.getDbSizeInUse() - supersededBytes > quota / 3, nowNanos)) {
       quotaWarning.warn.accept(
           ("the target's database uses %d MiB of its quota of %d MiB, and a promotion may need up"
                   + " to twice as much again: check it with picsou promote STANDBY --lost --dry-run"

@@ -52,6 +52,11 @@ public record MirrorKeys(ByteString prefix) {
     return directory("rewrite/").concat(prefix);
   }
 
+  /** Returns the mirror's counterpart of {@link SinkKeys#superseded}. */
+  public ByteString superseded() {
+    return directory("superseded/").concat(prefix);
+  }
+
   private static ByteString directory(String name) {
     return ReservedKeys.MIRRORS.concat(ByteString.copyFromUtf8("picsou/" + name));
   }

@@ -205,6 +205,11 @@ public record SinkKeys(String prefix, String log) {
     return key("rewrite/");
   }
 
+  /** Returns the key that holds the size of the revisions that rewritten keys have superseded. */
+  public ByteString superseded() {
+    return key("superseded/");
+  }
+
   private ByteString key(String kind) {
     return ByteString.copyFromUtf8(prefix + kind + log);
   }

@@ -24,6 +24,7 @@ import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.Page;
+import io.picsou.rsm.etcd.keys.RangeMemory;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +39,7 @@ import java.util.function.Consumer;
  *
  * <p>It uses the writer of the mirror or sink, so a fence or a takeover stops it, and its writes
  * are not foreign. Its requests carry no values and keep the checkpoint's value, so the copy stays
- * complete. Each transaction also stores the {@link RewriteRecord}, which is its only state:
+ * complete. Each transaction also stores the {@link RewriteRecord}, which holds its progress:
  *
  * <pre>
  *   state       event                                    next state
@@ -56,6 +57,12 @@ public final class OldKeyRewriter {
   /** The warning for the state {@code waiting}. */
   public static final String NO_ROOM =
       "Writing the old keys again needs more room in the standby's quota, or that quota is unknown. Replication continues with that when a compaction or a defragmentation has freed space. Until then, a promotion takes longer.";
+
+  /**
+   * One transaction writes at most this many bytes, unless it has only one key. Its request has no
+   * values, but its revision does, and every watcher of the standby receives that in one piece.
+   */
+  private static final int MAX_REVISION_BYTES = 512 << 10;
 
   /** A bound for the size of a lease record, without its key. */
   private static final int RECORD_BYTES = 64;
@@ -91,7 +98,7 @@ public final class OldKeyRewriter {
   private final KeyPages pages;
   private final KeyPages recordPages;
   private final RewritePace pace = new RewritePace(System.nanoTime());
-  private final SpaceBudget budget = new SpaceBudget();
+  private final SpaceBudget budget;
 
   /** The {@link CheckpointedWriter#generation} for which the next two fields were read. */
   private long generation = -1;
@@ -103,13 +110,18 @@ public final class OldKeyRewriter {
 
   private int maxKeys = Integer.MAX_VALUE;
 
-  /** Creates an instance without contacting etcd. */
+  /**
+   * Creates an instance without contacting etcd.
+   *
+   * @param budgetKey the key of the {@link SpaceBudget}
+   */
   public OldKeyRewriter(
       Host host,
       EtcdCaller target,
       EtcdConfig config,
       CheckpointedWriter writer,
       ByteString recordKey,
+      ByteString budgetKey,
       Consumer<String> log) {
     this.host = host;
     this.target = target;
@@ -118,12 +130,17 @@ public final class OldKeyRewriter {
     this.leaseKeys = writer.leaseKeys();
     this.recordKey = recordKey;
     this.log = log;
-    this.pages = new KeyPages(next -> target.range("reading old keys", next.get()));
+    this.budget = new SpaceBudget(target, budgetKey);
+    this.pages =
+        new KeyPages(
+            next -> target.range("reading old keys", next.get()),
+            new RangeMemory(MAX_REVISION_BYTES));
     this.recordPages = new KeyPages(next -> target.range("reading lease records", next.get()));
   }
 
   /** Works for a moment if that is due. Call it often. After an exception, it backs off. */
   public void runSlice(RevisionGap gap) throws InterruptedException {
+    budget.refreshIfDue();
     long start = System.nanoTime();
     if (!gap.isBumped() || (record == null && isLoaded()) || !pace.isDue(start)) {
       return;
@@ -149,6 +166,11 @@ public final class OldKeyRewriter {
     }
   }
 
+  /** Returns by how many bytes the old keys enlarge the database until its next compaction. */
+  public long supersededBytes() {
+    return budget.supersededBytes();
+  }
+
   /** Returns false if it has to wait for room. */
   private boolean runWhile(RevisionGap gap, BooleanSupplier hasTime) throws InterruptedException {
     while (load(gap) && host.prepare() && isLoaded()) {
@@ -169,7 +191,8 @@ public final class OldKeyRewriter {
   /** Returns whether there is work. */
   private boolean load(RevisionGap gap) throws InterruptedException {
     if (!isLoaded()) {
-      floor = host.floor();
+      budget.refresh();
+      floor = config.rewritesOldKeys() ? host.floor() : null;
       boolean isNeeded =
           floor != null
               && !gap.isCoveredBy(floor.read(target, ReservedKeys.of(config.appliedPrefix())));
@@ -209,11 +232,18 @@ public final class OldKeyRewriter {
       page = reader.next();
     } while (page.items().isEmpty() && !page.last());
     if (record.state() == State.MEASURING) {
-      commit(page.items().isEmpty() ? record.beginWriting() : measure(page.items()), List.of());
+      commit(page.items().isEmpty() ? record.beginWriting() : measure(page.items()), List.of(), 0);
     } else if (page.items().isEmpty()) {
-      commit(record.in(State.FINISHED), List.of());
-    } else {
-      return rewrite(page.items());
+      commit(record.in(State.FINISHED), List.of(), 0);
+    } else if (!rewrite(page.items())) {
+      budget.update(Storage.read(config), record.reserve());
+      if (!rewrite(page.items())) {
+        if (record.state() != State.WAITING) {
+          log.accept("warning: " + NO_ROOM);
+          commit(record.in(State.WAITING), List.of(), 0);
+        }
+        return false;
+      }
     }
     return true;
   }
@@ -234,31 +264,45 @@ public final class OldKeyRewriter {
     return (long) key.suffix().size() + key.value().size();
   }
 
+  /** Writes as many keys of a page as the limits allow. Returns false if the budget allows none. */
   private boolean rewrite(List<Page.Item> page) throws InterruptedException {
     // A leased key takes a second condition for its record.
-    List<Page.Item> keys =
-        page.subList(0, Ints.min(page.size(), maxKeys, writer.maxBatchKeys() / 2));
-    List<Page.Item> old = keys.stream().filter(key -> key.revision() <= record.floor()).toList();
-    List<Page.Item> own = old.stream().filter(key -> !host.mayBeForeign(key)).toList();
-    List<Page.Item> written = new ArrayList<>(own);
-    written.addAll(validLeaseRecords(own));
-    long growth = written.stream().mapToLong(key -> Storage.growth(1, size(key))).sum();
-    if (!budget.trySpend(growth)) {
-      budget.update(Storage.read(config), record.reserve());
-      if (!budget.trySpend(growth)) {
-        if (record.state() != State.WAITING) {
-          log.accept("warning: " + NO_ROOM);
-          commit(record.in(State.WAITING), List.of());
-        }
-        return false;
+    int limit = Ints.min(page.size(), maxKeys, writer.maxBatchKeys() / 2);
+    List<Page.Item> written = new ArrayList<>();
+    long bytes = 0;
+    long growth = 0;
+    int foreign = 0;
+    int done = 0;
+    for (; done < limit; done++) {
+      Page.Item key = page.get(done);
+      if (key.revision() > record.floor()) {
+        continue;
       }
+      if (host.mayBeForeign(key)) {
+        foreign++;
+        continue;
+      }
+      long recordBytes =
+          writer.leases().has(key.suffix())
+              ? leaseKeys.record(key.suffix()).size() + RECORD_BYTES
+              : 0;
+      long more =
+          Storage.growth(1, size(key)) + (recordBytes == 0 ? 0 : Storage.growth(1, recordBytes));
+      bytes += size(key) + recordBytes;
+      if (growth + more > budget.credit() || (bytes > MAX_REVISION_BYTES && !written.isEmpty())) {
+        break;
+      }
+      growth += more;
+      written.add(key);
     }
-    commit(
-        record
-            .in(State.WRITING)
-            .after(Iterables.getLast(keys).suffix(), keys.size(), old.size() - own.size(), 0),
-        written);
-    return true;
+    if (done > 0) {
+      written.addAll(validLeaseRecords(written));
+      commit(
+          record.in(State.WRITING).after(page.get(done - 1).suffix(), done, foreign, 0),
+          written,
+          growth);
+    }
+    return done > 0;
   }
 
   /**
@@ -292,12 +336,19 @@ public final class OldKeyRewriter {
   }
 
   /** If the transaction fails, the next step reads the same page again. */
-  private void commit(RewriteRecord next, List<Page.Item> keys) throws InterruptedException {
+  private void commit(RewriteRecord next, List<Page.Item> keys, long growth)
+      throws InterruptedException {
     boolean isFinished = next.state() == State.FINISHED;
-    List<RequestOp> operations =
-        isFinished && next.foreign() == 0
-            ? List.of(floor.put(next.floor()), Requests.delete(recordKey))
-            : List.of(Requests.put(recordKey, next.encode()));
+    List<RequestOp> operations = new ArrayList<>();
+    if (isFinished && next.foreign() == 0) {
+      operations.add(floor.put(next.floor()));
+      operations.add(Requests.delete(recordKey));
+    } else {
+      operations.add(Requests.put(recordKey, next.encode()));
+    }
+    if (growth > 0) {
+      operations.add(budget.put(growth));
+    }
     try {
       Outcome outcome =
           host.write(
@@ -305,6 +356,7 @@ public final class OldKeyRewriter {
               keys.stream().map(key -> Requests.writtenAt(key.suffix(), key.revision())).toList(),
               operations);
       if (outcome == Outcome.WRITTEN && isLoaded()) {
+        budget.onWritten(growth);
         record = isFinished ? null : next;
         if (isFinished) {
           log.accept("The old keys of the standby are written again.");

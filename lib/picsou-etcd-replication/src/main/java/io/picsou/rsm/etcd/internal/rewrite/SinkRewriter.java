@@ -74,6 +74,7 @@ public final class SinkRewriter implements OldKeyRewriter.Host {
             config,
             writer,
             keys.rewrite(),
+            keys.superseded(),
             line -> LOG.info("etcd {}, log {}: {}", target, keys.log(), line));
   }
 
@@ -115,6 +116,11 @@ public final class SinkRewriter implements OldKeyRewriter.Host {
           "etcd {}: writing old keys again has failed, and is retried: {}", target, e.getMessage());
     }
     return isOvertaken;
+  }
+
+  /** See {@link OldKeyRewriter#supersededBytes}. */
+  public long supersededBytes() {
+    return oldKeys.supersededBytes();
   }
 
   /** Only the role record of a pair shows that the target is a standby, and which keys it gets. */

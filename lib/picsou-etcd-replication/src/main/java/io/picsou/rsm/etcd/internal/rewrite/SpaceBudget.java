@@ -1,45 +1,120 @@
 package io.picsou.rsm.etcd.internal.rewrite;
 
+import com.google.protobuf.ByteString;
+import io.etcd.jetcd.api.KeyValue;
+import io.etcd.jetcd.api.RequestOp;
+import io.picsou.rsm.etcd.EtcdCaller;
+import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.readiness.Storage;
+import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.rsm.etcd.internal.request.Requests;
+import java.time.Duration;
 
 /**
- * Decides how much old keys may add to the database. Their former revisions take space until etcd
- * compacts them. Not thread-safe.
+ * Limits what old keys add to the database. Writing a key again supersedes its former revision,
+ * which takes space until etcd compacts it. Each transaction stores the size of all superseded
+ * revisions, as in {@code v1 1048576}, so the limit outlasts a restart or a takeover. That number
+ * counts until its own revision is compacted. Not thread-safe.
  */
 final class SpaceBudget {
   /** Replication fills the database too, so it is measured again after this many bytes. */
-  private static final long MAX_BYTES = 64 << 20;
+  private static final long MAX_CREDIT_BYTES = 64 << 20;
 
-  /** If the quota is unknown, only this much is written. */
-  private long uncheckedBytes = 1 << 20;
+  /** The limit if the quota is unknown. */
+  private static final long UNCHECKED_BYTES = 1 << 20;
 
-  private long largestRoom;
-  private long bytes;
+  private static final int MAX_PERCENT_OF_QUOTA = 85;
+
+  private static final long REFRESH_NANOS = Duration.ofSeconds(30).toNanos();
+
+  private final EtcdCaller target;
+  private final ByteString key;
+  private long superseded;
+  private long credit;
+
+  /** What was compacted a moment ago. etcd takes a while to free it. */
+  private long compacted;
+
+  private long compactedNanos;
+
+  private long refreshedNanos;
+
+  SpaceBudget(EtcdCaller target, ByteString key) {
+    this.target = target;
+    this.key = key;
+  }
 
   /**
-   * Sets the budget from a new measurement. It leaves a fifth of the quota, and half of the room
-   * that there has been, because the history of new writes may still grow.
+   * Returns how many more bytes may be superseded. In total, that is half of the distance between
+   * the database file and 85% of the quota. The size of the file is the peak that the history has
+   * reached so far, and unlike the bytes in use, it does not fall with a compaction or a bump.
    *
    * @param reserve further bytes to leave
    */
-  void update(Storage storage, long reserve) {
+  static long credit(Storage storage, long superseded, long reserve) {
     if (!storage.alarms().isEmpty()) {
-      bytes = 0;
+      return 0;
     } else if (!storage.isKnown()) {
-      bytes = uncheckedBytes;
-    } else {
-      long room = storage.room() - reserve;
-      largestRoom = Math.max(storage.quotaBytes() > 0 ? room : 0, largestRoom);
-      bytes = Math.min(MAX_BYTES, room - Math.max(storage.quotaBytes() / 5, largestRoom / 2));
+      return UNCHECKED_BYTES - superseded;
+    } else if (storage.quotaBytes() < 0) {
+      return MAX_CREDIT_BYTES;
+    }
+    long room = storage.quotaBytes() / 100 * MAX_PERCENT_OF_QUOTA - reserve - storage.fileBytes();
+    // The credit counts three times, because it may also make the file grow.
+    return Math.min(MAX_CREDIT_BYTES, (room - 2 * superseded) / 3);
+  }
+
+  /** Returns the bytes that may be written until the next {@link #update}. */
+  long credit() {
+    return credit;
+  }
+
+  void update(Storage storage, long reserve) throws InterruptedException {
+    refresh();
+    credit = credit(storage, superseded, reserve);
+  }
+
+  /** Reads the stored size, and whether it is compacted. It leaves no credit. */
+  void refresh() throws InterruptedException {
+    refreshedNanos = System.nanoTime();
+    credit = 0;
+    KeyValue stored = target.get("reading the size of superseded revisions", key, 0);
+    long bytes = SinkKeys.parseRevision(stored.getValue());
+    try {
+      if (bytes > 0) {
+        target.get("checking the compaction", key, stored.getModRevision() - 1);
+      }
+      superseded = bytes;
+    } catch (HistoryUnavailableException e) {
+      if (superseded > 0) {
+        compacted = superseded;
+        compactedNanos = refreshedNanos;
+      }
+      superseded = 0;
+    }
+    if (refreshedNanos - compactedNanos >= REFRESH_NANOS) {
+      compacted = 0;
     }
   }
 
-  boolean trySpend(long growth) {
-    if (growth > Math.max(0, bytes)) {
-      return false;
+  void refreshIfDue() throws InterruptedException {
+    if (supersededBytes() > 0 && System.nanoTime() - refreshedNanos >= REFRESH_NANOS) {
+      refresh();
     }
-    bytes -= growth;
-    uncheckedBytes -= growth;
-    return true;
+  }
+
+  /** Returns the bytes that superseded revisions may still take in the database. */
+  long supersededBytes() {
+    return superseded + compacted;
+  }
+
+  /** Returns the operation for a transaction that adds this many bytes. */
+  RequestOp put(long growth) {
+    return Requests.put(key, SinkKeys.revision(superseded + growth));
+  }
+
+  void onWritten(long growth) {
+    superseded += growth;
+    credit -= growth;
   }
 }

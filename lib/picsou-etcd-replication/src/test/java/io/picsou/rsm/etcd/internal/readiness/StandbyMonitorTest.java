@@ -49,6 +49,20 @@ class StandbyMonitorTest {
     assertThat(monitor.health()).isEqualTo(new StandbyHealth(0, 150 << 20, 100 << 20));
   }
 
+  @Test
+  void oldKeysThatAreStoredTwiceCauseNoWarning() {
+    monitor.allowFor(100 << 20);
+    for (int second = 0; second < 10; second++) {
+      sizes(100, 200, second);
+      quota(200, 500, second);
+    }
+    assertThat(warnings).isEmpty();
+    assertThat(monitor.health()).isEqualTo(new StandbyHealth(0, 200 << 20, 200 << 20));
+    sizes(100, 300, 10);
+    sizes(100, 300, 20);
+    assertThat(warnings).singleElement().asString().contains("300 MiB");
+  }
+
   private void quota(long usedMebibytes, long quotaMebibytes, int second) {
     UnknownFieldSet.Field quota =
         UnknownFieldSet.Field.newBuilder().addVarint(quotaMebibytes << 20).build();

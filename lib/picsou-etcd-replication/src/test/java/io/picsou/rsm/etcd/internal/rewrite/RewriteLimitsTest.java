@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.picsou.rsm.etcd.internal.readiness.Storage;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,24 +13,38 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RewriteLimitsTest {
   private static final long MIB = 1 << 20;
 
+  /** All sizes are in MiB. A file that is larger than the keys shows an earlier peak of history. */
   @ParameterizedTest
   @CsvSource({
-    "1000, 100, 0, 549",
-    "1000, 100, 300, 399",
-    "1000, 700, 0, 799",
-    "1000, 850, 0, 850",
-    "0, 100, 0, 101",
-    "-1, 100, 0, 2000"
+    "1000, 100, 100, 0, 250",
+    "1000, 100, 100, 300, 150",
+    "1000, 330, 780, 0, 35",
+    "1000, 100, 780, 0, 35",
+    "1000, 700, 700, 0, 50",
+    "1000, 100, 850, 0, 0",
+    "0, 100, 100, 0, 1",
+    "-1, 100, 100, 0, 2000"
   })
-  void theDatabaseGrowsOnlyUpToItsLimit(long quota, long initial, long reserve, long expected) {
-    SpaceBudget budget = new SpaceBudget();
-    long used = initial - 1;
-    do {
-      used++;
-      budget.update(
-          new Storage(used * MIB, used * MIB, quota * MIB, List.of(), false), reserve * MIB);
-    } while (used < 2_000 && budget.trySpend(MIB));
-    assertThat(used).isEqualTo(expected);
+  void supersededRevisionsLeaveRoomForThePeakOfTheHistory(
+      long quota, long keys, long file, long reserve, long expected) {
+    long superseded = 0;
+    while (superseded < 2_000 * MIB) {
+      long used = keys * MIB + superseded;
+      Storage storage =
+          new Storage(Math.max(file * MIB, used), used, quota * MIB, List.of(), false);
+      long credit = SpaceBudget.credit(storage, superseded, reserve * MIB);
+      if (credit < 4_096) {
+        break;
+      }
+      superseded += credit;
+    }
+    assertThat(Math.min(2_000, (superseded + MIB / 2) / MIB)).isEqualTo(expected);
+  }
+
+  @Test
+  void anAlarmLeavesNoCredit() {
+    Storage storage = new Storage(MIB, MIB, 1_000 * MIB, List.of("NOSPACE"), false);
+    assertThat(SpaceBudget.credit(storage, 0, 0)).isZero();
   }
 
   @ParameterizedTest
