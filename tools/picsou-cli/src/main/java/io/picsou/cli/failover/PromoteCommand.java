@@ -132,6 +132,9 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
           spec.commandLine(),
           "--skip drain is only for picsou connect failover --lost, because this command drains no Kafka topic");
     }
+    if (!planned) {
+      skip.skipDrain();
+    }
     EtcdLogin login = !planned && !targetLogin.isGiven() ? sourceLogin : targetLogin;
     MirrorEnd to = connect(login, "STANDBY", standby);
     MirrorEnd from = planned ? connect(sourceLogin, "--source", mode.source) : null;

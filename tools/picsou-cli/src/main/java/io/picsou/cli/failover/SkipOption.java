@@ -25,6 +25,11 @@ public final class SkipOption {
     return skipped.contains(Skip.DRAIN);
   }
 
+  /** Takes note that the command drains no topic. Call it before {@link #promotion}. */
+  public void skipDrain() {
+    skipped.add(Skip.DRAIN);
+  }
+
   /** Returns the one promotion of this command. */
   public Promotion promotion() {
     if (promotion == null) {

@@ -238,7 +238,7 @@ public final class Promotion {
       if (obstacle != null) {
         out.accept(Readiness.staleComparisons(obstacle));
       } else if (rewritten > 0) {
-        out.accept(Readiness.rewrite("A promotion writes", rewritten));
+        out.accept(Readiness.rewrite("A promotion writes", rewritten, plan.revision()));
       }
       LargeLeases large = LargeLeases.of(plan, Math.max(0, plan.spareBytes(reserved + growth)));
       out.accept(
@@ -300,6 +300,9 @@ public final class Promotion {
         out.accept(
             "warning: The revision was not raised, because %s.".formatted(revision.obstacle()));
       }
+      if (revision.mayGoBackwards()) {
+        out.accept(Readiness.MAY_GO_BACKWARDS);
+      }
       long growth = rewrite(owner, standby, plan, plain, out);
       Readiness.ownKeys(plain).ifPresent(out);
       boolean mayUseBulk = attempts.add(standby.checkpointKey(), 1) < ATTEMPTS_IN_BULK;
@@ -320,7 +323,9 @@ public final class Promotion {
       }
       // A compaction discards the history from which expired keys are recovered, so it comes last.
       keeper.refresh(etcd);
-      return compact(owner, standby, plan.compaction(), out) && revision.isReachable();
+      return compact(owner, standby, plan.compaction(), out)
+          && revision.isReachable()
+          && !revision.mayGoBackwards();
     }
   }
 
@@ -382,11 +387,7 @@ public final class Promotion {
       left = plan.goal() - owner.commit("raising the revision", write, window);
       progress.onProgress("raising the revision", plan.writes() - left, plan.writes());
     }
-    out.accept(
-        String.format(
-            Locale.ROOT,
-            "Raised the revision to %d, which is the old primary's last known one plus a margin, so that it does not go backwards for clients.",
-            plan.goal()));
+    out.accept(Readiness.raised(plan));
   }
 
   /** Returns how much that makes the database grow. */
@@ -402,7 +403,7 @@ public final class Promotion {
       boolean isAllowed = KeyRewriter.run(owner, plan.limits(), plain.outdated(), progress);
       out.accept(
           isAllowed
-              ? Readiness.rewrite("Wrote", keys)
+              ? Readiness.rewrite("Wrote", keys, plan.revision())
               : Readiness.staleComparisons(KeyRewriter.DENIED));
     }
     return obstacle == null ? plain.growth() : 0;

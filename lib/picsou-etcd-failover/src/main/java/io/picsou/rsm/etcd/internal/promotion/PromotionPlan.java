@@ -84,7 +84,7 @@ final class PromotionPlan {
     this.index = index;
     this.progress = progress;
     this.records = standby.leaseKeys().records();
-    this.revision = RevisionPlan.read(etcd, standby, skipped.contains(Skip.REVISION));
+    this.revision = RevisionPlan.read(etcd, standby, skipped);
     this.limits = RequestLimits.probe(etcd, standby);
     index.update(etcd, standby, limits, isKnown, progress);
     this.recorded = index.leases();
@@ -295,6 +295,8 @@ final class PromotionPlan {
               "warning: The old primary has reached revision %,d, which is too far ahead to reach by"
                   + " writing. After the promotion, restart all clients that watch or cache revisions.",
               standby.seenRevision()));
+    } else if (revision.mayGoBackwards()) {
+      warnings.add(Readiness.MAY_GO_BACKWARDS);
     }
     return warnings;
   }

@@ -11,6 +11,10 @@ import java.util.Optional;
 
 /** Describes the parts of a {@link PromotionPlan} for the operator. Stateless. */
 final class Readiness {
+  static final String MAY_GO_BACKWARDS =
+      "warning: The standby was not bumped, and its topic is not drained, so clients may have seen"
+          + " higher revisions than it reaches. Restart all clients that watch or cache revisions.";
+
   private Readiness() {}
 
   static String lag(Standby standby, RevisionPlan plan) {
@@ -76,9 +80,24 @@ final class Readiness {
   }
 
   /** Describes the keys that are written again. The opening begins the sentence. */
-  static String rewrite(String opening, long keys) {
-    return "%s %s again without changing any value, so that a compare-and-swap with an old mod revision fails."
-        .formatted(opening, count(keys, "key"));
+  static String rewrite(String opening, long keys, RevisionPlan plan) {
+    return "%s %s again without changing any value%s."
+        .formatted(
+            opening,
+            count(keys, "key"),
+            plan.mayGoBackwards()
+                ? ""
+                : ", so that a compare-and-swap with an old mod revision fails");
+  }
+
+  /** Only a planned switch knows the highest revision that clients have seen. */
+  static String raised(RevisionPlan plan) {
+    return "Raised the revision to %s, which is the old primary's last known one plus a margin%s"
+        .formatted(
+            plan.goal(),
+            plan.isSourceLost()
+                ? ". If it had advanced further, restart the clients that watch or cache revisions."
+                : ", so that it does not go backwards for clients.");
   }
 
   static Optional<String> ownKeys(PlainKeys plain) {

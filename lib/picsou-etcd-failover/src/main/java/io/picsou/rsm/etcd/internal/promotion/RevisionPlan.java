@@ -6,6 +6,7 @@ import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import java.util.Locale;
+import java.util.Set;
 
 /**
  * Determines the revision to which a promoted standby must be raised. It must exceed every revision
@@ -16,9 +17,15 @@ import java.util.Locale;
  * @param isSourceLost whether clients may have seen revisions that the standby never learned of
  * @param hasLeases whether the mirror or log records leases
  * @param isSkipped whether the operator has chosen not to raise the revision
+ * @param isUndrained whether any number of revisions may be left in Kafka
  */
 record RevisionPlan(
-    long applied, RevisionGap gap, boolean isSourceLost, boolean hasLeases, boolean isSkipped) {
+    long applied,
+    RevisionGap gap,
+    boolean isSourceLost,
+    boolean hasLeases,
+    boolean isSkipped,
+    boolean isUndrained) {
   /**
    * The margin if the source is lost. Mirrors and sinks record the source's revision at least every
    * 1,000 revisions, and the remainder allows for replication lag. A larger margin would lengthen
@@ -28,7 +35,7 @@ record RevisionPlan(
 
   private static final long PLANNED_MARGIN = 1_000;
 
-  static RevisionPlan read(KvClient etcd, Standby standby, boolean isSkipped)
+  static RevisionPlan read(KvClient etcd, Standby standby, Set<Skip> skipped)
       throws InterruptedException {
     Long recorded =
         fact(etcd, standby, standby.isMirrored() ? SourceFact.REVISION : SourceFact.SHIFT);
@@ -47,7 +54,12 @@ record RevisionPlan(
       source = Math.max(source, standby.seenRevision());
     }
     return new RevisionPlan(
-        applied, new RevisionGap(source, own), standby.isSourceLost(), recorded != null, isSkipped);
+        applied,
+        new RevisionGap(source, own),
+        standby.isSourceLost(),
+        recorded != null,
+        skipped.contains(Skip.REVISION),
+        skipped.contains(Skip.DRAIN) && !standby.isMirrored());
   }
 
   private static Long fact(KvClient etcd, Standby standby, SourceFact fact)
@@ -69,6 +81,11 @@ record RevisionPlan(
   /** Returns whether empty writes reach {@link #goal} in about a minute. */
   boolean isReachable() {
     return isSourceKnown() && gap.isClosable() && (!isSkipped || goal() <= gap.standby());
+  }
+
+  /** Returns whether the margin is all that covers the revisions that are left in Kafka. */
+  boolean mayGoBackwards() {
+    return isUndrained && isReachable() && !gap.isBumped();
   }
 
   long goal() {

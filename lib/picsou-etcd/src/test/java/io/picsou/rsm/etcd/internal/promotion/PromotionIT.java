@@ -22,6 +22,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
@@ -264,7 +265,7 @@ class PromotionIT {
       long revision = pair.source.revision();
       Standby standby = pair.standby(0);
       try (KvClient etcd = new KvClient(standby.config(), Promotion.TIMEOUT)) {
-        assertThat(RevisionPlan.read(etcd, standby, /* isSkipped= */ false).applied())
+        assertThat(RevisionPlan.read(etcd, standby, Set.of()).applied())
             .isBetween(revision - 3, revision);
       }
       assertThat(Pair.readiness(pair.standby(0)))
