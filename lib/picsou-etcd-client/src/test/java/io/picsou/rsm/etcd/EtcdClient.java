@@ -139,7 +139,7 @@ public final class EtcdClient implements AutoCloseable {
 
   /** Renews a lease. Returns false if it has expired. */
   public boolean renew(long lease) {
-    return Futures.getUnchecked(member.keepAlive(lease)).getTTL() > 0;
+    return Futures.getUnchecked(member.keepAlive(lease));
   }
 
   /** Returns whether a lease exists and has not expired. */

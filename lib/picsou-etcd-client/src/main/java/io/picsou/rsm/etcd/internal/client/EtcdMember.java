@@ -37,6 +37,9 @@ import io.picsou.rsm.internal.Backoff;
 import io.picsou.transport.DirectChannel;
 import io.picsou.transport.internal.netty.BufferPools;
 import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -90,16 +93,24 @@ public final class EtcdMember implements AutoCloseable {
     UNKNOWN
   }
 
-  /** Completes a future with the first response of a stream. */
-  private record FirstResponse<T>(SettableFuture<T> future) implements StreamObserver<T> {
+  /** Completes a future when a stream has answered a number of renewals, or at its deadline. */
+  private record Renewals(int count, Map<Long, Long> ttls, SettableFuture<Map<Long, Long>> future)
+      implements StreamObserver<LeaseKeepAliveResponse> {
     @Override
-    public void onNext(T response) {
-      future.set(response);
+    public void onNext(LeaseKeepAliveResponse response) {
+      ttls.put(response.getID(), response.getTTL());
+      if (ttls.size() == count) {
+        future.set(ttls);
+      }
     }
 
     @Override
     public void onError(Throwable failure) {
-      future.setException(failure);
+      if (Status.fromThrowable(failure).getCode() == Status.Code.DEADLINE_EXCEEDED) {
+        future.set(ttls);
+      } else {
+        future.setException(failure);
+      }
     }
 
     @Override
@@ -222,18 +233,32 @@ public final class EtcdMember implements AutoCloseable {
     return withDeadline(requestTimeout, ClusterGrpc.newFutureStub(channel));
   }
 
-  /** Renews a lease. The response has a TTL of 0 if the lease has expired. */
-  public ListenableFuture<LeaseKeepAliveResponse> keepAlive(long lease) {
-    SettableFuture<LeaseKeepAliveResponse> response = SettableFuture.create();
+  /** Renews a lease. The result is false if it does not exist. */
+  public ListenableFuture<Boolean> keepAlive(long lease) {
+    return Futures.transformAsync(
+        keepAlive(List.of(lease), requestTimeout),
+        ttls ->
+            ttls.isEmpty()
+                ? Futures.immediateFailedFuture(Status.DEADLINE_EXCEEDED.asRuntimeException())
+                : Futures.immediateFuture(ttls.get(lease) > 0),
+        MoreExecutors.directExecutor());
+  }
+
+  /**
+   * Renews distinct leases on one stream, which etcd serves in order. The result has the TTLs of
+   * those that were answered in time, with 0 for a lease that does not exist.
+   */
+  ListenableFuture<Map<Long, Long>> keepAlive(List<Long> leases, Duration timeout) {
+    SettableFuture<Map<Long, Long>> result = SettableFuture.create();
     StreamObserver<LeaseKeepAliveRequest> call =
-        withDeadline(requestTimeout, LeaseGrpc.newStub(channel))
+        withDeadline(timeout, LeaseGrpc.newStub(channel))
             .withExecutor(MoreExecutors.directExecutor())
-            .leaseKeepAlive(new FirstResponse<>(response));
-    call.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
-    // Close the call only after the response, because etcd's gRPC proxy drops the request of a
+            .leaseKeepAlive(new Renewals(leases.size(), new ConcurrentHashMap<>(), result));
+    leases.forEach(id -> call.onNext(LeaseKeepAliveRequest.newBuilder().setID(id).build()));
+    // Close the call only after the responses, because etcd's gRPC proxy drops the requests of a
     // closed call.
-    response.addListener(call::onCompleted, MoreExecutors.directExecutor());
-    return response;
+    result.addListener(call::onCompleted, MoreExecutors.directExecutor());
+    return result;
   }
 
   /** Returns a watch stub. It has no deadline, so the caller must detect stalls. */

@@ -1,18 +1,19 @@
 package io.picsou.rsm.etcd.internal.client;
 
+import com.google.common.collect.Lists;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
 import io.etcd.jetcd.api.LeaseGrantRequest;
 import io.etcd.jetcd.api.LeaseGrantResponse;
 import io.etcd.jetcd.api.LeaseKeepAliveRequest;
-import io.etcd.jetcd.api.LeaseKeepAliveResponse;
 import io.etcd.jetcd.api.LeaseRevokeRequest;
 import io.etcd.jetcd.api.LeaseTimeToLiveRequest;
 import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
 import io.grpc.StatusRuntimeException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +25,11 @@ import java.util.stream.Collectors;
  * creating revisions. Not thread-safe, except for {@link #close}.
  */
 public final class LeaseClient implements AutoCloseable {
+  /** A stream for each renewal would cost more than the renewal itself. */
+  private static final int RENEWAL_STREAMS = 32;
+
+  private static final Duration RENEWAL_TIMEOUT = Duration.ofSeconds(2);
+
   private final KvClient requests;
 
   /**
@@ -89,13 +95,7 @@ public final class LeaseClient implements AutoCloseable {
    * concurrently.
    */
   public Map<Long, Long> grantedTtls(List<Long> ids) throws InterruptedException {
-    List<LeaseTimeToLiveRequest> lookups =
-        ids.stream().map(id -> LeaseTimeToLiveRequest.newBuilder().setID(id).build()).toList();
-    List<LeaseTimeToLiveResponse> responses =
-        requests.callAll(
-            "reading the TTLs of leases",
-            lookups,
-            (member, each) -> member.leaseAsync().leaseTimeToLive(each));
+    List<LeaseTimeToLiveResponse> responses = lookUp(ids);
     Map<Long, Long> ttls = new LinkedHashMap<>();
     for (int i = 0; i < ids.size(); i++) {
       ttls.put(ids.get(i), responses.get(i).getGrantedTTL());
@@ -103,20 +103,34 @@ public final class LeaseClient implements AutoCloseable {
     return ttls;
   }
 
+  /** Reads the granted and the remaining TTLs of leases concurrently, in the same order. */
+  public List<LeaseTimeToLiveResponse> lookUp(List<Long> ids) throws InterruptedException {
+    return requests.callAll(
+        "reading the TTLs of leases",
+        ids.stream().map(id -> LeaseTimeToLiveRequest.newBuilder().setID(id).build()).toList(),
+        (member, each) -> member.leaseAsync().leaseTimeToLive(each));
+  }
+
   /** Renews a lease. Returns false if it has expired. */
   public boolean renew(long id) throws InterruptedException {
     LeaseKeepAliveRequest request = LeaseKeepAliveRequest.newBuilder().setID(id).build();
-    return requests.call("renewing a lease", request, member -> member.keepAlive(id)).getTTL() > 0;
+    return requests.call("renewing a lease", request, member -> member.keepAlive(id));
   }
 
   /**
-   * Renews leases concurrently. Returns their TTLs in seconds and in the same order, with 0 for a
-   * lease that has expired.
+   * Renews distinct leases concurrently. Returns their TTLs in seconds, with 0 for a lease that
+   * does not exist. It leaves out those that get no prompt response, because etcd answers for an
+   * expired lease only when it has revoked it, which can take minutes.
    */
-  public List<Long> renew(List<Long> ids) throws InterruptedException {
-    return requests.callAll("renewing leases", ids, EtcdMember::keepAlive).stream()
-        .map(LeaseKeepAliveResponse::getTTL)
-        .toList();
+  public Map<Long, Long> renew(List<Long> ids) throws InterruptedException {
+    Map<Long, Long> ttls = new HashMap<>();
+    requests
+        .callAll(
+            "renewing leases",
+            Lists.partition(ids, 1 + ids.size() / RENEWAL_STREAMS),
+            (member, each) -> member.keepAlive(each, RENEWAL_TIMEOUT))
+        .forEach(ttls::putAll);
+    return ttls;
   }
 
   /** Returns whether a lease exists and has not expired. */

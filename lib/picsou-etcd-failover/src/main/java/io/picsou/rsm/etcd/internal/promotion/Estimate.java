@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -42,34 +43,43 @@ record Estimate(
 
   /** Returns the sentences for a dry run. */
   List<String> describe() {
-    long asRoot = 1 + Math.round(secondsAsRoot());
+    long asRoot = 1 + Math.round(secondsAsRoot(plan.order()));
     long seconds = asRoot + Math.round(secondsForPermissions());
-    String duration =
+    List<String> lines = new ArrayList<>();
+    lines.add(
         String.format(
-            Locale.ROOT, "A promotion takes about %,d s once replication is fenced.", seconds);
-    if (seconds - asRoot < Math.max(2, asRoot / 4)) {
-      return List.of(duration);
+            Locale.ROOT, "A promotion takes about %,d s once replication is fenced.", seconds));
+    long saved = Math.round(secondsAsRoot(plan.order()) - secondsAsRoot(plan.unchangedOrder()));
+    if (!plan.order().toDelete().isEmpty()) {
+      lines.add(
+          String.format(
+              Locale.ROOT,
+              "With --skip %s, it would take %s less. Locks and elections may then change their order.",
+              Skip.ORDER,
+              saved == 0 ? "under 1 s" : String.format(Locale.ROOT, "about %,d s", saved)));
     }
-    return List.of(
-        duration,
-        String.format(
-            Locale.ROOT,
-            "warning: As root, it would take about %,d s. For any other user, etcd checks all keys of a lease whenever one is attached, and the largest lease has %,d keys.",
-            asRoot,
-            Collections.max(large.sizes().values())));
+    if (seconds - asRoot >= Math.max(2, asRoot / 4)) {
+      lines.add(
+          String.format(
+              Locale.ROOT,
+              "warning: As root, it would take about %,d s. For any other user, etcd checks all keys of a lease whenever one is attached, and the largest lease has %,d keys.",
+              asRoot,
+              Collections.max(large.sizes().values())));
+    }
+    return lines;
   }
 
-  private double secondsAsRoot() {
+  private double secondsAsRoot(CreationOrder order) {
     long emptyWrites = plan.revision().writes();
     long grants = plan.leases().ttls().size();
-    long leasedWrites = (long) plan.leases().keys().size() + plan.order().toDelete().size();
+    long leasedWrites = (long) plan.leases().keys().size() + order.toDelete().size();
     return scan.toMillis() / 1e3
-        + (FIXED_COMMITS + plan.order().rounds().size()) * commitSeconds()
+        + (FIXED_COMMITS + order.rounds().size()) * commitSeconds()
         + seconds(emptyWrites, EMPTY_WRITES_PER_SECOND)
         + seconds(grants, GRANTS_PER_SECOND)
         + seconds(leasedWrites, LEASED_WRITES_PER_SECOND)
         + seconds(rewrittenKeys, REWRITTEN_KEYS_PER_SECOND)
-        + (plan.leaseGrowth() + rewrittenBytes) / STORED_BYTES_PER_SECOND;
+        + (plan.leaseGrowth(order) + rewrittenBytes) / STORED_BYTES_PER_SECOND;
   }
 
   private double secondsForPermissions() {

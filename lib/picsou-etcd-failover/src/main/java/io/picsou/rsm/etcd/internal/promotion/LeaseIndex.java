@@ -65,7 +65,7 @@ final class LeaseIndex {
     revision = 0;
     long now = RevisionPlan.revision(etcd, standby);
     LeaseReader reader = new LeaseReader(etcd, standby, limits);
-    ttls = reader.readTtls();
+    ttls = LeaseReader.readTtls(etcd, standby);
     ByteString prefix = standby.leaseKeys().records();
     Set<ByteString> changed = new HashSet<>();
     Consumer<Event> collect =
@@ -168,6 +168,13 @@ final class LeaseIndex {
         .filter(key -> key.newLease() != 0)
         .forEach(key -> ids.put(key.lease().id(), key.newLease()));
     return ids;
+  }
+
+  /** Returns the recorded TTLs of those leases, or 0, by their new IDs. */
+  Map<Long, Long> newTtls() {
+    Map<Long, Long> byNewId = new HashMap<>();
+    newLeases().forEach((sourceId, id) -> byNewId.put(id, ttls.getOrDefault(sourceId, 0L)));
+    return byNewId;
   }
 
   List<LeasedKey> in(LeasedKey.State... states) {

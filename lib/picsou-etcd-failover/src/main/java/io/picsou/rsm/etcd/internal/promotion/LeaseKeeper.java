@@ -3,29 +3,39 @@ package io.picsou.rsm.etcd.internal.promotion;
 import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
+import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.client.LeaseClient;
+import io.picsou.rsm.etcd.internal.scan.ProgressListener;
 import java.time.Duration;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Renews the restored leases until clients are admitted, so that no key expires however long the
  * promotion takes. A renewal changes no key, so it needs no {@link Ownership}, and continues
- * between attempts. One thread may call it.
+ * between attempts. One thread at a time may call it.
+ *
+ * <p>It is important that few leases expire. Each revocation costs etcd a commit to disk, and slows
+ * down all other requests, including the renewals of the remaining leases.
  */
 final class LeaseKeeper implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(LeaseKeeper.class);
 
   private static final Duration INTERVAL = Duration.ofMillis(200);
+
+  private static final Duration REVOCATION_POLL = Duration.ofMillis(500);
+
+  private static final int RENEWALS_AT_ONCE = 1_024;
 
   /** A lease is renewed in the background when this share of its TTL has passed. */
   private static final double BACKGROUND_SHARE = 1.0 / 3;
@@ -33,7 +43,7 @@ final class LeaseKeeper implements AutoCloseable {
   /** The same for {@link #refresh}. Clients wait for that, so it leaves out newer leases. */
   private static final double REFRESH_SHARE = 0.1;
 
-  /** A lease whose TTL began at the given time or later. The TTL is 0 if that time is unknown. */
+  /** A lease whose TTL began at about the given time. The TTL is 0 while it is unknown. */
   private record Lease(long id, long ttlSeconds, long renewedNanos) {
     boolean hasUsed(double share, long nowNanos) {
       return (double) (nowNanos - renewedNanos) >= share * 1e9 * ttlSeconds;
@@ -41,11 +51,23 @@ final class LeaseKeeper implements AutoCloseable {
   }
 
   private final Map<Long, Lease> leases = new ConcurrentHashMap<>();
+
+  /** The leases that have expired or are about to, and that etcd has not revoked yet. */
+  private final Set<Long> expired = ConcurrentHashMap.newKeySet();
+
+  private final Duration timeout;
+  private final ProgressListener progress;
   private final LeaseClient background;
   private final Thread thread = new Thread(this::keepAlive, "picsou-restored-leases");
 
-  /** Contacts etcd only when a lease is due. */
-  LeaseKeeper(EtcdConfig standby) {
+  /**
+   * Contacts etcd only when a lease is due.
+   *
+   * @param timeout how long to wait for the next revocation of an expired lease
+   */
+  LeaseKeeper(EtcdConfig standby, Duration timeout, ProgressListener progress) {
+    this.timeout = timeout;
+    this.progress = progress;
     background = new LeaseClient(standby, Promotion.TIMEOUT);
     thread.setDaemon(true);
     thread.start();
@@ -57,15 +79,48 @@ final class LeaseKeeper implements AutoCloseable {
     Set<Long> created = new LeaseClient(etcd).grant(ttls);
     created.forEach(id -> leases.put(id, new Lease(id, ttls.get(id), now)));
     renew(new LeaseClient(etcd), List.copyOf(Sets.difference(ttls.keySet(), created)));
+    awaitRevocations(new LeaseClient(etcd));
   }
 
   /**
-   * Takes over the leases of an earlier attempt. Afterwards, {@link #holds} is false for those that
-   * have expired.
+   * Begins to renew the leases that an earlier attempt may have granted, the shortest first.
+   *
+   * @param ttls their TTLs in seconds by their IDs, with 0 for one that is unknown
    */
-  void adopt(KvClient etcd, Collection<Long> ids) throws InterruptedException {
-    ids.forEach(id -> leases.putIfAbsent(id, new Lease(id, 0, System.nanoTime())));
+  void adopt(Map<Long, Long> ttls) {
+    long now = System.nanoTime();
+    Sets.difference(ttls.keySet(), expired)
+        .forEach(
+            id ->
+                leases.putIfAbsent(
+                    id, new Lease(id, ttls.get(id), now - (long) (0.5e9 * ttls.get(id)))));
+  }
+
+  /** Waits until each adopted lease is either renewed, or gone together with its keys. */
+  void settle(KvClient etcd) throws InterruptedException {
     renewAfter(BACKGROUND_SHARE, new LeaseClient(etcd));
+    awaitRevocations(new LeaseClient(etcd));
+  }
+
+  private void awaitRevocations(LeaseClient client) throws InterruptedException {
+    long revoked = 0;
+    long movedNanos = System.nanoTime();
+    while (!expired.isEmpty()) {
+      for (List<Long> window : Lists.partition(List.copyOf(expired), KvClient.MAX_IN_FLIGHT)) {
+        lookUp(client, window);
+        long gone = window.stream().filter(id -> !expired.contains(id)).count();
+        revoked += gone;
+        movedNanos = gone > 0 ? System.nanoTime() : movedNanos;
+        progress.onProgress(
+            "waiting for etcd to revoke expired leases", revoked, revoked + expired.size());
+      }
+      if (System.nanoTime() - movedNanos > timeout.toNanos()) {
+        throw new UnansweredException(
+            "etcd has revoked none of %s for %s s"
+                .formatted(Plural.count(expired.size(), "expired lease"), timeout.toSeconds()));
+      }
+      Thread.sleep(expired.isEmpty() ? 0 : REVOCATION_POLL.toMillis());
+    }
   }
 
   boolean holds(long id) {
@@ -89,7 +144,7 @@ final class LeaseKeeper implements AutoCloseable {
                     .reversed()
                     .thenComparingLong(Lease::renewedNanos))
             .toList();
-    for (List<Lease> window : Lists.partition(longestFirst, KvClient.MAX_IN_FLIGHT)) {
+    for (List<Lease> window : Lists.partition(longestFirst, RENEWALS_AT_ONCE)) {
       long now = System.nanoTime();
       renew(
           client,
@@ -121,11 +176,11 @@ final class LeaseKeeper implements AutoCloseable {
             each -> 1e9 * each.ttlSeconds() - (double) (now - each.renewedNanos()));
     List<Lease> due =
         leases.values().stream()
-            .filter(each -> each.ttlSeconds() > 0 && each.hasUsed(BACKGROUND_SHARE, now))
-            .collect(Comparators.least(KvClient.MAX_IN_FLIGHT, byExpiry));
+            .filter(each -> each.hasUsed(BACKGROUND_SHARE, now))
+            .collect(Comparators.least(RENEWALS_AT_ONCE, byExpiry));
     try {
       renew(background, due.stream().map(Lease::id).toList());
-      return due.size() == KvClient.MAX_IN_FLIGHT;
+      return due.size() == RENEWALS_AT_ONCE;
     } catch (RsmException e) {
       // The promotion's own requests report a failure that lasts.
       LOG.debug("The restored leases were not renewed", e);
@@ -135,17 +190,39 @@ final class LeaseKeeper implements AutoCloseable {
 
   private void renew(LeaseClient client, List<Long> ids) throws InterruptedException {
     long sent = System.nanoTime();
-    List<Long> ttls = ids.isEmpty() ? List.of() : client.renew(ids);
-    for (int i = 0; i < ids.size(); i++) {
-      long id = ids.get(i);
-      if (ttls.get(i) > 0) {
-        leases.put(id, new Lease(id, ttls.get(i), sent));
-      } else {
-        // The other thread may have granted it again in the meantime.
-        leases.computeIfPresent(
-            id, (unused, lease) -> lease.renewedNanos() - sent > 0 ? lease : null);
-      }
+    Map<Long, Long> ttls = ids.isEmpty() ? Map.of() : client.renew(ids);
+    ttls.forEach((id, ttl) -> update(id, ttl, ttl, sent));
+    List<Long> unanswered = ids.stream().filter(id -> !ttls.containsKey(id)).toList();
+    for (List<Long> window : Lists.partition(unanswered, KvClient.MAX_IN_FLIGHT)) {
+      lookUp(client, window);
     }
+  }
+
+  /** Unlike a renewal, a lookup does not wait for the revocation of an expired lease. */
+  private void lookUp(LeaseClient client, List<Long> ids) throws InterruptedException {
+    long sent = System.nanoTime();
+    List<LeaseTimeToLiveResponse> found = client.lookUp(ids);
+    for (int i = 0; i < ids.size(); i++) {
+      update(ids.get(i), found.get(i).getGrantedTTL(), found.get(i).getTTL(), sent);
+    }
+  }
+
+  /** Takes a response, in which the TTL is 0 if the lease does not exist. */
+  private void update(long id, long ttlSeconds, long leftSeconds, long sentNanos) {
+    leases.compute(
+        id,
+        (unused, known) -> {
+          if (known != null && known.renewedNanos() - sentNanos > 0) {
+            return known; // The other thread has renewed it, or granted it again, in the meantime.
+          }
+          if (ttlSeconds > 0 && leftSeconds <= 0) {
+            expired.add(id);
+            return null;
+          }
+          expired.remove(id);
+          long renewedNanos = sentNanos - TimeUnit.SECONDS.toNanos(ttlSeconds - leftSeconds);
+          return ttlSeconds > 0 ? new Lease(id, ttlSeconds, renewedNanos) : null;
+        });
   }
 
   @Override

@@ -42,9 +42,15 @@ final class LeaseReader {
   }
 
   /** Returns the recorded TTLs in seconds, by the lease IDs of the source. */
-  Map<Long, Long> readTtls() throws InterruptedException {
+  static Map<Long, Long> readTtls(KvClient etcd, Standby standby) throws InterruptedException {
+    LeaseKeys layout = standby.leaseKeys();
+    KeyPages tables = new KeyPages(next -> etcd.range("reading lease records", next.get()));
     Map<Long, Long> ttls = new HashMap<>();
-    new StoredLeases(layout, pages, layout.tables()).read().tables().values().forEach(ttls::putAll);
+    new StoredLeases(layout, tables, layout.tables())
+        .read()
+        .tables()
+        .values()
+        .forEach(ttls::putAll);
     return ttls;
   }
 

@@ -94,7 +94,7 @@ final class LeaseRestorer {
   }
 
   /** Returns whether etcd has confirmed that each key got its lease, with its planned value. */
-  boolean run() throws InterruptedException {
+  boolean run(Verification verification) throws InterruptedException {
     if (plan.leases().keys().isEmpty()) {
       return true;
     }
@@ -127,10 +127,14 @@ final class LeaseRestorer {
         create(round);
       }
     }
-    if (!large.deferred().isEmpty()) {
-      LeaseReader current = new LeaseReader(etcd, standby, plan.limits());
-      for (List<LeasedKey> keys : large.deferred().values()) {
-        attachLargeLease(keys, current);
+    for (List<Long> window : Iterables.partition(large.deferred().keySet(), IN_FLIGHT)) {
+      // If a bulk transaction reached a lease that has its keys already, the checks would block
+      // etcd
+      // for minutes. So it is sent only once, and for an ID that no delayed request can have.
+      window.forEach(id -> granted.put(id, ids.unusedId(id)));
+      grant(window);
+      for (long id : window) {
+        attachLargeLease(large.deferred().get(id), granted.get(id), verification);
       }
     }
     return isAsPlanned;
@@ -155,32 +159,38 @@ final class LeaseRestorer {
   }
 
   /**
-   * A bulk transaction has no room for conditions, so the keys are read just before it. It keeps
-   * their values, and the verification reports a write that comes in between.
+   * A bulk transaction has no room for conditions, so the keys are read just before it, unless it
+   * is proven that nobody else has written them. It keeps their values, and the verification
+   * reports a write that comes in between.
    */
-  private void attachLargeLease(List<LeasedKey> planned, LeaseReader current)
+  private void attachLargeLease(List<LeasedKey> planned, long lease, Verification verification)
       throws InterruptedException {
-    List<LeasedKey> keys = new ArrayList<>();
-    current.read(
-        Lists.transform(planned, LeasedKey::key),
-        key -> {
-          if (key.isValid() && !key.isDeleted()) {
-            keys.add(key.withoutValue());
-          }
-        });
-    isAsPlanned &= Checksum.of(keys).equals(Checksum.of(planned));
-    // If a bulk transaction reached a lease that has its keys already, the checks would block etcd
-    // for minutes. So it is sent only once, and for an ID that no delayed request can have.
-    long sourceId = planned.get(0).lease().id();
-    granted.put(sourceId, ids.unusedId(sourceId));
-    grant(List.of(sourceId));
+    List<LeasedKey> keys = isAsPlanned && verification.holdsSoFar() ? planned : readAgain(planned);
     int attached = large.bulkSize(keys);
-    while (attached > 0 && !tryBulk(keys.subList(0, attached), granted.get(sourceId))) {
+    while (attached > 0 && !tryBulk(keys.subList(0, attached), lease)) {
       attached /= 2;
     }
     done += attached;
     progress.onProgress("restoring leases", done, total);
-    attachExisting(keys.subList(attached, keys.size()));
+    if (attached < keys.size()) {
+      // The conditions need the current mod revisions.
+      attachExisting(readAgain(keys.subList(attached, keys.size())));
+    }
+  }
+
+  /** Returns those of the keys that still get a lease. */
+  private List<LeasedKey> readAgain(List<LeasedKey> planned) throws InterruptedException {
+    List<LeasedKey> keys = new ArrayList<>();
+    new LeaseReader(etcd, standby, plan.limits())
+        .read(
+            Lists.transform(planned, LeasedKey::key),
+            key -> {
+              if (key.isValid() && !key.isDeleted()) {
+                keys.add(key.withoutValue());
+              }
+            });
+    isAsPlanned &= Checksum.of(keys).equals(Checksum.of(planned));
+    return keys;
   }
 
   /** Returns false if the keys exceed a limit of etcd, or if one of them or the lease is gone. */
@@ -274,7 +284,7 @@ final class LeaseRestorer {
         .addSuccess(delete(key.key()));
   }
 
-  /** Adds the condition and the two operations for a key to a transaction. */
+  /** Adds the condition and the operations for a key to a transaction. */
   private interface Change {
     void addTo(TxnRequest.Builder txn, LeasedKey key);
   }
@@ -352,8 +362,8 @@ final class LeaseRestorer {
 
   /**
    * Attaches a key to its new lease. It does nothing if a client has written the key in the
-   * meantime, or if the key is already attached. It writes the record again, so that this stays
-   * valid and no longer holds a saved value.
+   * meantime, or if the key is already attached. If it creates the key, it writes the record again,
+   * so that this stays valid and no longer holds a saved value.
    *
    * @param value null unless the key is created
    */
@@ -362,10 +372,14 @@ final class LeaseRestorer {
         PutRequest.newBuilder()
             .setKey(key.key())
             .setLease(awaitsBulk(key) ? 0 : granted.get(key.lease().id()));
-    ByteString record = new LeaseRecord(key.lease(), null).encode();
-    txn.addCompare(writtenAt(key.key(), value == null ? key.modRevision() : 0))
-        .addSuccess(put(value == null ? put.setIgnoreValue(true) : put.setValue(value)))
-        .addSuccess(put(records.concat(key.key()), record));
+    if (value == null) {
+      txn.addCompare(writtenAt(key.key(), key.modRevision()))
+          .addSuccess(put(put.setIgnoreValue(true)));
+    } else {
+      txn.addCompare(writtenAt(key.key(), 0))
+          .addSuccess(put(put.setValue(value)))
+          .addSuccess(put(records.concat(key.key()), new LeaseRecord(key.lease(), null).encode()));
+    }
   }
 
   /** Returns whether a transaction failed because it puts a key with a lease that has ended. */

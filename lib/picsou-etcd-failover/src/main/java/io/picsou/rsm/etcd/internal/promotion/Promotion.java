@@ -88,7 +88,7 @@ public final class Promotion {
   private volatile Duration timeout = TIMEOUT;
   private boolean hasCompacted;
 
-  /** This is null until a range is prepared for clients. */
+  /** This is null until there are leases to renew. */
   private LeaseKeeper keeper;
 
   /** Creates a promotion that leaves out the given parts. */
@@ -113,10 +113,40 @@ public final class Promotion {
   /**
    * Lets the restored leases expire. Call it when clients are admitted, or when the command fails.
    */
-  public void stopRenewing() {
+  public synchronized void stopRenewing() {
     if (keeper != null) {
       keeper.close();
       keeper = null;
+    }
+  }
+
+  private synchronized LeaseKeeper keeper(EtcdConfig config) {
+    if (keeper == null) {
+      keeper =
+          new LeaseKeeper(
+              config,
+              timeout,
+              (activity, done, total) -> progress.onProgress(activity, done, total));
+    }
+    return keeper;
+  }
+
+  /**
+   * Short leases of an interrupted attempt would expire while this one reads the keys and waits for
+   * the ownership. Their IDs follow from the recorded TTLs alone, except after a bulk transaction.
+   */
+  private void renewEarlierLeases(KvClient etcd, Standby standby) throws InterruptedException {
+    LeaseIds ids = LeaseIds.read(etcd, standby);
+    if (ids.revision() > 0) {
+      Map<Long, Long> ttls = new HashMap<>();
+      LeaseReader.readTtls(etcd, standby).forEach((id, ttl) -> ttls.put(ids.newId(id), ttl));
+      adopt(standby, ttls);
+    }
+  }
+
+  private void adopt(Standby standby, Map<Long, Long> ttls) {
+    if (!ttls.isEmpty()) {
+      keeper(standby.config()).adopt(ttls);
     }
   }
 
@@ -131,14 +161,17 @@ public final class Promotion {
   }
 
   /**
-   * Checks that the standby allows the promotion of a range. It changes nothing.
+   * Checks that the standby allows the promotion of a range. It changes no key, but renews the
+   * leases of an interrupted attempt until {@link #stopRenewing}.
    *
    * @return the warnings for the operator
    * @throws RsmException if it does not, with a message that names the ways forward
    */
   public List<String> check(Standby standby) throws InterruptedException {
     try (KvClient etcd = new KvClient(standby.config(), timeout)) {
+      renewEarlierLeases(etcd, standby);
       PromotionPlan plan = plan(etcd, standby, revision -> false);
+      adopt(standby, plan.index().newTtls());
       check(standby, plan);
       return plan.warnings();
     }
@@ -158,7 +191,8 @@ public final class Promotion {
   }
 
   /**
-   * Begins to read the leased keys of a range in the background. Call it at most once, and first.
+   * Begins in the background to read the leased keys of a range, and to renew the leases of an
+   * interrupted attempt. Call it at most once, and first.
    */
   public void prefetch(EtcdConfig config, ByteString checkpointKey, KeyIntervals scope) {
     Standby standby = new Standby(config, checkpointKey, scope, 0, 0);
@@ -166,6 +200,7 @@ public final class Promotion {
     Runnable read =
         () -> {
           try (KvClient etcd = new KvClient(config, timeout)) {
+            renewEarlierLeases(etcd, standby);
             keys.update(
                 etcd,
                 standby,
@@ -280,10 +315,10 @@ public final class Promotion {
       long fence = Fence.isFence(checkpoint.getValue()) ? checkpoint.getModRevision() : 0;
       PromotionPlan plan = plan(etcd, standby, each -> each == fence || each == owner.acquiredAt());
       check(standby, plan);
-      keeper = keeper == null ? new LeaseKeeper(standby.config()) : keeper;
+      LeaseKeeper leases = keeper(standby.config());
       long reserved = ofOtherRanges(leaseBytes, standby);
       if (new ExpiredKeys(etcd, owner, standby, plan)
-          .recover(keeper, plan.spareBytes(reserved), progress, out)) {
+          .recover(leases, plan.spareBytes(reserved), progress, out)) {
 
         plan = plan(etcd, standby, each -> false);
         check(standby, plan);
@@ -309,7 +344,7 @@ public final class Promotion {
       LargeLeases large =
           LargeLeases.of(plan, mayUseBulk ? Math.max(0, plan.spareBytes(reserved + growth)) : -1);
       boolean isAsPlanned =
-          new LeaseRestorer(etcd, owner, standby, plan, large, keeper, progress).run();
+          new LeaseRestorer(etcd, owner, standby, plan, large, leases, progress).run(verification);
       leaseBytes.remove(standby.checkpointKey());
       Readiness.leases(plan, "Restored").forEach(out);
       if (!skipped.contains(Skip.VERIFICATION)) {
@@ -322,7 +357,7 @@ public final class Promotion {
         deleteMostRecords(owner, standby, plan);
       }
       // A compaction discards the history from which expired keys are recovered, so it comes last.
-      keeper.refresh(etcd);
+      leases.refresh(etcd);
       return compact(owner, standby, plan.compaction(), out)
           && revision.isReachable()
           && !revision.mayGoBackwards();

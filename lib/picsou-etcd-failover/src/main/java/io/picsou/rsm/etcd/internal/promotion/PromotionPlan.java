@@ -125,6 +125,11 @@ final class PromotionPlan {
     return order;
   }
 
+  /** Returns the order of a promotion with {@link Skip#ORDER}. */
+  CreationOrder unchangedOrder() {
+    return order(leases, Set.of(Skip.ORDER));
+  }
+
   Storage storage() {
     return storage;
   }
@@ -214,6 +219,10 @@ final class PromotionPlan {
   /** Estimates how much restoring the leases makes the database grow. */
   long leaseGrowth() {
     return leaseGrowth;
+  }
+
+  long leaseGrowth(CreationOrder creation) {
+    return leaseGrowth(leases, creation);
   }
 
   private long leaseGrowth(RecordedLeases restored, CreationOrder creation) {

@@ -164,6 +164,11 @@ final class Verification {
     return manifest.isOlderThan(plan.index().recordedTtl(key));
   }
 
+  /** Returns whether the audit proves that only the promotion has changed the range until now. */
+  boolean holdsSoFar() throws InterruptedException {
+    return audit != null && audit.holdsUpTo(RevisionPlan.revision(etcd, standby));
+  }
+
   /**
    * Checks the range, and describes the result.
    *
@@ -173,7 +178,7 @@ final class Verification {
    */
   List<String> finish(boolean isAsPlanned) throws InterruptedException {
     owner.reportTo(null);
-    if (isAsPlanned && audit != null && audit.holdsUpTo(RevisionPlan.revision(etcd, standby))) {
+    if (isAsPlanned && holdsSoFar()) {
       return List.of(
           "  verified from the history of etcd",
           summary(plan.leases().keys().size() - expiredKeys, expiredKeys));
