@@ -23,6 +23,7 @@ import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
+import io.picsou.rsm.etcd.internal.records.RewriteRecord;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
 import io.picsou.rsm.etcd.internal.watch.RangeWatch;
@@ -32,6 +33,7 @@ import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.mirror.MirrorProgress.Phase;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 
@@ -454,7 +456,7 @@ final class ActiveMirror implements AutoCloseable {
   /** Returns the changes of a revision to the keys that have already been copied. */
   private ChangeSet changesOf(RevisionEvents revision, RevisionPrefetcher prefetcher) {
     ChangeSet changes = new ChangeSet();
-    for (Event event : revision.events()) {
+    for (Event event : isRewrite(revision) ? List.<Event>of() : revision.events()) {
       ByteString key = event.getKv().getKey();
       if (range.containsSourceKey(key)
           && KeyRange.isBelow(range.suffix(key), checkpoint.copied())) {
@@ -472,6 +474,17 @@ final class ActiveMirror implements AutoCloseable {
       checkpointDirty = true;
     }
     return changes;
+  }
+
+  /**
+   * Returns whether the source is a standby, and has only written old keys again. That changes no
+   * value and no lease, so a copy of it would only fill the target.
+   */
+  private static boolean isRewrite(RevisionEvents revision) {
+    return revision.events().stream()
+        .map(Event::getKv)
+        .anyMatch(
+            key -> KeyRange.isReserved(key.getKey()) && RewriteRecord.isRecord(key.getValue()));
   }
 
   /**

@@ -76,6 +76,11 @@ public record RewriteRecord(
                 KeyText.of(next)));
   }
 
+  /** Returns whether a value has the form of a record. */
+  public static boolean isRecord(ByteString value) {
+    return FORM.matcher(value.toStringUtf8()).matches();
+  }
+
   /** Returns null unless the key holds a record that this cluster has written for the range. */
   public static RewriteRecord parse(KeyValue stored, KeyIntervals range) {
     Matcher form = FORM.matcher(stored.getValue().toStringUtf8());
