@@ -112,6 +112,7 @@ public final class Recorder {
       for (RewriteRecord each : Samples.REWRITES) {
         b.etcd.put(keys.rewrite().toStringUtf8(), each.encode().toStringUtf8());
       }
+      b.etcd.put(keys.superseded().toStringUtf8(), SinkKeys.revision(1 << 20).toStringUtf8());
     }
   }
 

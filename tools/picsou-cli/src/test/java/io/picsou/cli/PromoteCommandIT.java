@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
@@ -11,7 +12,11 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.LogCopy;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
+import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
+import io.picsou.rsm.etcd.internal.records.MirrorKeys;
+import io.picsou.rsm.etcd.internal.records.RewriteRecord;
 import io.picsou.rsm.etcd.keys.KeyInterval;
+import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -125,6 +130,33 @@ class PromoteCommandIT {
 
     long lease = clientB.get(LEASED).getLease();
     assertThat(lease == 0 ? 0 : clientB.grantedTtl(lease)).isEqualTo(newTtl);
+  }
+
+  @Tag("slow")
+  @Tag("newer-etcd")
+  @Test
+  void aSwitchWithoutATerminalWritesTheRemainingOldKeysItself() {
+    mirror(0, a, b);
+    Path backup = directory.resolve("backup");
+    Etcdctl.save(clusterB, backup);
+    clusterB.restore(backup, false, "--bump-revision=" + RevisionGap.BUMP, "--mark-compacted");
+    mirror(0, a, b, "--rewrite-old-keys=false");
+    assertThat(clientB.get(PREFIX + "stock").getModRevision()).isLessThan(RevisionGap.BUMP);
+    ByteString prefix = ByteString.copyFromUtf8(PREFIX);
+    RewriteRecord begun =
+        new RewriteRecord(
+            KeyIntervals.ofPrefixes(List.of(prefix)).digest(),
+            RevisionGap.BUMP / 2,
+            RewriteRecord.State.WRITING,
+            0,
+            0,
+            0,
+            ByteString.EMPTY);
+    clientB.put(new MirrorKeys(prefix).rewrite().toStringUtf8(), begun.encode().toStringUtf8());
+
+    assertThat(picsou(0, "promote", b, "--source", a))
+        .contains("Wrote 2 keys again")
+        .doesNotContain("old keys");
   }
 
   @Tag("slow")

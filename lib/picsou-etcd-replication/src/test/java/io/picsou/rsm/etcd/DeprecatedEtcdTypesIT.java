@@ -7,6 +7,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.picsou.core.entry.Frame;
+import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.Page;
@@ -42,6 +43,20 @@ class DeprecatedEtcdTypesIT {
 
   private static Frame next(EtcdLogReader reader) {
     return eventually().until(() -> reader.read(1 << 20, POLL), Objects::nonNull);
+  }
+
+  @Test
+  void anApplierWithoutALogReportsTheHighestCheckpoint() throws InterruptedException {
+    try (EtcdCluster target = EtcdCluster.start(directory.resolve("b"), 1);
+        EtcdClient client = target.client(0)) {
+      client.put("picsou/applied/a", "7");
+      client.put("picsou/applied/b", "9");
+      try (EtcdApplier applier = EtcdApplier.open(config(target), "")) {
+        assertThat(applier.applied()).isEqualTo(9);
+        client.delete("picsou/applied/b");
+        assertThatThrownBy(applier::refresh).isInstanceOf(SetBackException.class);
+      }
+    }
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.failover.Liveness;
 import io.picsou.rsm.etcd.internal.failover.Promotions;
 import io.picsou.rsm.etcd.internal.failover.RefusedException;
+import io.picsou.rsm.etcd.internal.failover.RevocationWait;
 import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.planner.Refusal;
 import io.picsou.rsm.etcd.internal.planner.Request;
@@ -71,7 +72,8 @@ final class FailoverCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     try (ProgressOutput out = options.begin()) {
-      failOver(out);
+      RevocationWait.around(
+          () -> file.read().side(to).etcd().config(), out::say, () -> failOver(out));
     }
     return ExitCode.OK;
   }

@@ -13,6 +13,7 @@ import io.picsou.rsm.etcd.internal.failover.Operator;
 import io.picsou.rsm.etcd.internal.failover.Probes;
 import io.picsou.rsm.etcd.internal.failover.Promotions;
 import io.picsou.rsm.etcd.internal.failover.Replication;
+import io.picsou.rsm.etcd.internal.failover.RevocationWait;
 import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.failover.Standbys;
 import io.picsou.rsm.etcd.internal.planner.Request;
@@ -144,23 +145,35 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
         KvClient source =
             planned ? new KvClient(from.config(), CONTACT_TIMEOUT, timeout()) : null) {
       out = output;
-      awaitStandby(target, to);
-      Standbys standbys = new Standbys(standby, target, to.config(), to.addresses());
-      List<Site> ranges = standbys.select(prefixes, logs);
-      List<Executor> executors = new ArrayList<>();
-      for (Site range : ranges) {
-        executors.add(executor(range, to, from, source));
-      }
-      if (!planned && ranges.stream().anyMatch(range -> !range.isMirror())) {
-        say(
-            "warning: This command drains no Kafka topic. Entries that the sink has not applied yet are lost,"
-                + " even if Kafka has them. To apply them first, use picsou connect failover --lost.");
-      }
-      promote(executors, planned ? new Request.Switch() : new Request.PromoteLost(allowIncomplete));
+      RevocationWait.around(to::config, this::say, () -> run(target, to, source, from));
       return ExitCode.OK;
     } catch (ConfigException e) {
       throw new InvalidConfigurationException(List.of(e.getMessage()));
     }
+  }
+
+  /** The source and its settings are null unless the switch is planned. */
+  private void run(KvClient target, MirrorEnd to, KvClient source, MirrorEnd from)
+      throws InterruptedException {
+    awaitStandby(target, to);
+    Standbys standbys = new Standbys(standby, target, to.config(), to.addresses());
+    List<Site> ranges = standbys.select(prefixes, logs);
+    if (!dryRun && ranges.size() == 1) {
+      // The leases of an interrupted attempt must be renewed as early as possible.
+      Site range = ranges.get(0);
+      promotion().prefetch(range.config(), range.checkpointKey(), range.replicatedKeys());
+    }
+    List<Executor> executors = new ArrayList<>();
+    for (Site range : ranges) {
+      executors.add(executor(range, to, from, source));
+    }
+    if (from == null && ranges.stream().anyMatch(range -> !range.isMirror())) {
+      say(
+          "warning: This command drains no Kafka topic. Entries that the sink has not applied yet are lost,"
+              + " even if Kafka has them. To apply them first, use picsou connect failover --lost.");
+    }
+    promote(
+        executors, from == null ? new Request.PromoteLost(allowIncomplete) : new Request.Switch());
   }
 
   private Duration timeout() {

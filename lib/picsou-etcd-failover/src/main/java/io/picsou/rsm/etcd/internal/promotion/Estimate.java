@@ -44,12 +44,12 @@ record Estimate(
   /** Returns the sentences for a dry run. */
   List<String> describe() {
     long asRoot = 1 + Math.round(secondsAsRoot(plan.order()));
-    long seconds = asRoot + Math.round(secondsForPermissions());
+    long seconds = asRoot + Math.round(secondsForPermissions(plan.order()));
     List<String> lines = new ArrayList<>();
     lines.add(
         String.format(
             Locale.ROOT, "A promotion takes about %,d s once replication is fenced.", seconds));
-    long saved = Math.round(secondsAsRoot(plan.order()) - secondsAsRoot(plan.unchangedOrder()));
+    long saved = Math.round(seconds(plan.order()) - seconds(plan.unchangedOrder()));
     if (!plan.order().toDelete().isEmpty()) {
       lines.add(
           String.format(
@@ -69,6 +69,10 @@ record Estimate(
     return lines;
   }
 
+  private double seconds(CreationOrder order) {
+    return secondsAsRoot(order) + secondsForPermissions(order);
+  }
+
   private double secondsAsRoot(CreationOrder order) {
     long emptyWrites = plan.revision().writes();
     long grants = plan.leases().ttls().size();
@@ -82,8 +86,9 @@ record Estimate(
         + (plan.leaseGrowth(order) + rewrittenBytes) / STORED_BYTES_PER_SECOND;
   }
 
-  private double secondsForPermissions() {
-    long deferred = large.deferred().values().stream().mapToLong(List::size).sum();
+  /** A bulk transaction is an extra write only for the keys that are created again. */
+  private double secondsForPermissions(CreationOrder order) {
+    long deferred = order.recreated().stream().filter(large::isDeferred).count();
     return seconds(deferred, DEFERRED_KEYS_PER_SECOND)
         + large.checks(plan.leases().keys()) / PERMISSION_CHECKS_PER_SECOND;
   }

@@ -1,7 +1,6 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
 import com.google.common.collect.Lists;
-import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
@@ -44,8 +43,8 @@ record ExpiredKeys(KvClient etcd, Ownership owner, Standby standby, PromotionPla
     plan.index()
         .in(LeasedKey.State.MISSING)
         .forEach(key -> newLeases.computeIfAbsent(key.lease().id(), ids::newId));
-    keeper.adopt(Maps.toMap(newLeases.values(), id -> 0L));
-    keeper.settle(etcd);
+    keeper.adopt(etcd, newLeases.values());
+    keeper.awaitRevocations(etcd);
     Manifest manifest = Manifest.decode(etcd.get(RECOVERING, standby.manifestKey(), 0).getValue());
     // Any other missing key was deleted by a client, which the verification reports.
     List<LeasedKey> expired =

@@ -170,13 +170,6 @@ final class LeaseIndex {
     return ids;
   }
 
-  /** Returns the recorded TTLs of those leases, or 0, by their new IDs. */
-  Map<Long, Long> newTtls() {
-    Map<Long, Long> byNewId = new HashMap<>();
-    newLeases().forEach((sourceId, id) -> byNewId.put(id, ttls.getOrDefault(sourceId, 0L)));
-    return byNewId;
-  }
-
   List<LeasedKey> in(LeasedKey.State... states) {
     Set<LeasedKey.State> wanted = Set.of(states);
     return keys.values().stream().filter(key -> wanted.contains(key.state())).toList();

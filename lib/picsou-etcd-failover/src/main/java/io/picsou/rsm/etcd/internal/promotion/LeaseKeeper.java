@@ -11,6 +11,7 @@ import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.scan.ProgressListener;
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +44,7 @@ final class LeaseKeeper implements AutoCloseable {
   /** The same for {@link #refresh}. Clients wait for that, so it leaves out newer leases. */
   private static final double REFRESH_SHARE = 0.1;
 
-  /** A lease whose TTL began at about the given time. The TTL is 0 while it is unknown. */
+  /** A lease whose TTL began at about the given time. */
   private record Lease(long id, long ttlSeconds, long renewedNanos) {
     boolean hasUsed(double share, long nowNanos) {
       return (double) (nowNanos - renewedNanos) >= share * 1e9 * ttlSeconds;
@@ -79,35 +80,24 @@ final class LeaseKeeper implements AutoCloseable {
     Set<Long> created = new LeaseClient(etcd).grant(ttls);
     created.forEach(id -> leases.put(id, new Lease(id, ttls.get(id), now)));
     renew(new LeaseClient(etcd), List.copyOf(Sets.difference(ttls.keySet(), created)));
-    awaitRevocations(new LeaseClient(etcd));
+    awaitRevocations(etcd);
   }
 
-  /**
-   * Begins to renew the leases that an earlier attempt may have granted, the shortest first.
-   *
-   * @param ttls their TTLs in seconds by their IDs, with 0 for one that is unknown
-   */
-  void adopt(Map<Long, Long> ttls) {
-    long now = System.nanoTime();
-    Sets.difference(ttls.keySet(), expired)
-        .forEach(
-            id ->
-                leases.putIfAbsent(
-                    id, new Lease(id, ttls.get(id), now - (long) (0.5e9 * ttls.get(id)))));
+  /** Takes over the leases that an earlier attempt may have granted, in the given order. */
+  void adopt(KvClient etcd, Collection<Long> ids) throws InterruptedException {
+    List<Long> unknown = ids.stream().filter(id -> !holds(id) && !expired.contains(id)).toList();
+    for (List<Long> window : Lists.partition(unknown, RENEWALS_AT_ONCE)) {
+      renew(new LeaseClient(etcd), window);
+    }
   }
 
-  /** Waits until each adopted lease is either renewed, or gone together with its keys. */
-  void settle(KvClient etcd) throws InterruptedException {
-    renewAfter(BACKGROUND_SHARE, new LeaseClient(etcd));
-    awaitRevocations(new LeaseClient(etcd));
-  }
-
-  private void awaitRevocations(LeaseClient client) throws InterruptedException {
+  /** Waits until the expired leases are gone, together with their keys. */
+  void awaitRevocations(KvClient etcd) throws InterruptedException {
     long revoked = 0;
     long movedNanos = System.nanoTime();
     while (!expired.isEmpty()) {
       for (List<Long> window : Lists.partition(List.copyOf(expired), KvClient.MAX_IN_FLIGHT)) {
-        lookUp(client, window);
+        lookUp(new LeaseClient(etcd), window);
         long gone = window.stream().filter(id -> !expired.contains(id)).count();
         revoked += gone;
         movedNanos = gone > 0 ? System.nanoTime() : movedNanos;
@@ -127,16 +117,11 @@ final class LeaseKeeper implements AutoCloseable {
     return leases.containsKey(id);
   }
 
-  /** Gives each lease nearly its whole TTL again. */
-  void refresh(KvClient etcd) throws InterruptedException {
-    renewAfter(REFRESH_SHARE, new LeaseClient(etcd));
-  }
-
   /**
-   * The shortest leases come last, because the time for the others would be a large part of their
-   * TTL.
+   * Gives each lease nearly its whole TTL again. The shortest leases come last, because the time
+   * for the others would be a large part of their TTL.
    */
-  private void renewAfter(double share, LeaseClient client) throws InterruptedException {
+  void refresh(KvClient etcd) throws InterruptedException {
     List<Lease> longestFirst =
         leases.values().stream()
             .sorted(
@@ -147,10 +132,10 @@ final class LeaseKeeper implements AutoCloseable {
     for (List<Lease> window : Lists.partition(longestFirst, RENEWALS_AT_ONCE)) {
       long now = System.nanoTime();
       renew(
-          client,
+          new LeaseClient(etcd),
           window.stream()
               .map(each -> leases.get(each.id()))
-              .filter(each -> each != null && each.hasUsed(share, now))
+              .filter(each -> each != null && each.hasUsed(REFRESH_SHARE, now))
               .map(Lease::id)
               .toList());
     }

@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 
@@ -83,6 +84,9 @@ public final class Promotion {
   /** What {@link #readAhead} has found in those ranges. */
   private final Map<ByteString, PlainKeys> plainKeys = new HashMap<>();
 
+  /** The ranges for which {@link #renewEarlierLeases} has found an interrupted attempt. */
+  private final Set<ByteString> renewed = ConcurrentHashMap.newKeySet();
+
   private final long heapBytes;
   private volatile ProgressListener progress = ProgressListener.NONE;
   private volatile Duration timeout = TIMEOUT;
@@ -118,6 +122,7 @@ public final class Promotion {
       keeper.close();
       keeper = null;
     }
+    renewed.clear();
   }
 
   private synchronized LeaseKeeper keeper(EtcdConfig config) {
@@ -133,20 +138,19 @@ public final class Promotion {
 
   /**
    * Short leases of an interrupted attempt would expire while this one reads the keys and waits for
-   * the ownership. Their IDs follow from the recorded TTLs alone, except after a bulk transaction.
+   * the ownership. Their IDs follow from the recorded TTLs. Leases of bulk transactions have other
+   * IDs, but they are few, so {@link ExpiredKeys} recovers them quickly.
    */
   private void renewEarlierLeases(KvClient etcd, Standby standby) throws InterruptedException {
     LeaseIds ids = LeaseIds.read(etcd, standby);
-    if (ids.revision() > 0) {
-      Map<Long, Long> ttls = new HashMap<>();
-      LeaseReader.readTtls(etcd, standby).forEach((id, ttl) -> ttls.put(ids.newId(id), ttl));
-      adopt(standby, ttls);
-    }
-  }
-
-  private void adopt(Standby standby, Map<Long, Long> ttls) {
-    if (!ttls.isEmpty()) {
-      keeper(standby.config()).adopt(ttls);
+    if (ids.revision() > 0 && renewed.add(standby.checkpointKey())) {
+      List<Long> shortestFirst =
+          LeaseReader.readTtls(etcd, standby).entrySet().stream()
+              .filter(ttl -> ttl.getValue() < LONG_TTL_SECONDS)
+              .sorted(Map.Entry.comparingByValue())
+              .map(ttl -> ids.newId(ttl.getKey()))
+              .toList();
+      keeper(standby.config()).adopt(etcd, shortestFirst);
     }
   }
 
@@ -169,9 +173,9 @@ public final class Promotion {
    */
   public List<String> check(Standby standby) throws InterruptedException {
     try (KvClient etcd = new KvClient(standby.config(), timeout)) {
+      awaitPrefetch();
       renewEarlierLeases(etcd, standby);
       PromotionPlan plan = plan(etcd, standby, revision -> false);
-      adopt(standby, plan.index().newTtls());
       check(standby, plan);
       return plan.warnings();
     }
@@ -192,9 +196,11 @@ public final class Promotion {
 
   /**
    * Begins in the background to read the leased keys of a range, and to renew the leases of an
-   * interrupted attempt. Call it at most once, and first.
+   * interrupted attempt. Call it before the check.
    */
-  public void prefetch(EtcdConfig config, ByteString checkpointKey, KeyIntervals scope) {
+  public void prefetch(EtcdConfig config, ByteString checkpointKey, KeyIntervals scope)
+      throws InterruptedException {
+    awaitPrefetch();
     Standby standby = new Standby(config, checkpointKey, scope, 0, 0);
     LeaseIndex keys = index(standby);
     Runnable read =
@@ -216,11 +222,15 @@ public final class Promotion {
     prefetcher.start();
   }
 
-  private PromotionPlan plan(KvClient etcd, Standby standby, LongPredicate isKnown)
-      throws InterruptedException {
+  private void awaitPrefetch() throws InterruptedException {
     if (prefetcher != null) {
       prefetcher.join();
     }
+  }
+
+  private PromotionPlan plan(KvClient etcd, Standby standby, LongPredicate isKnown)
+      throws InterruptedException {
+    awaitPrefetch();
     return new PromotionPlan(etcd, standby, skipped, index(standby), isKnown, progress);
   }
 

@@ -8,6 +8,7 @@ import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.client.MemberMetrics;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,6 +19,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.ToLongFunction;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -90,6 +92,46 @@ class LargeLeasesIT {
           }
         });
     assertThat(revisions).hasSize(3);
+  }
+
+  @Test
+  void skippingTheOrderTakesOneReadAndOneWriteForEachKey() throws InterruptedException {
+    start();
+    BumpedRange range = new BumpedRange(client, cluster.endpoints(), "app/");
+    range.addLeased(0, KEYS, 2_000);
+    range.fence();
+    MemberMetrics before = MemberMetrics.read(user, cluster.endpoint(0));
+    Standby bumped = range.standby();
+    Pair.prepareClients(
+        new Standby(
+            user, bumped.checkpointKey(), bumped.scope(), 1, 1, 1, 0, bumped.floor(), key -> false),
+        output::add,
+        Skip.ORDER);
+    MemberMetrics after = MemberMetrics.read(user, cluster.endpoint(0));
+
+    ToLongFunction<String> increase = name -> after.gauge(name) - before.gauge(name);
+    assertThat(increase.applyAsLong("etcd_mvcc_put_total")).isBetween((long) KEYS, KEYS + 20L);
+    assertThat(increase.applyAsLong("etcd_network_client_grpc_sent_bytes_total"))
+        .isBetween(2_000L * KEYS, 3_000L * KEYS);
+  }
+
+  @Test
+  void aKeyThatAClientWritesBeforeItsBulkTransactionGetsNoLease() throws InterruptedException {
+    start();
+    BumpedRange range = range("app/", KEYS);
+    List<String> written = new ArrayList<>();
+    Promotion promotion = new Promotion(Set.of(Skip.ORDER));
+    promotion.reportTo(
+        (activity, done, total) -> {
+          if (activity.startsWith("restoring") && written.isEmpty()) {
+            // One of the three leases has its keys by now.
+            written.add(range.leased(client.get(range.leased(0)).getLease() == 0 ? 0 : 1));
+            client.put(written.get(0), "changed");
+          }
+        });
+    assertThatThrownBy(() -> Pair.prepareClients(promotion, asUser(range), output::add))
+        .hasMessageContaining("the keys have changed since the fence");
+    assertThat(client.get(written.get(0)).getLease()).isZero();
   }
 
   @Test

@@ -18,6 +18,7 @@ import io.picsou.rsm.etcd.mirror.MirrorSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -41,6 +42,9 @@ final class Pair implements AutoCloseable {
 
   /** What the mirror and the promotion have printed. */
   final List<String> output = new CopyOnWriteArrayList<>();
+
+  /** Further settings for the mirror's target. */
+  final Map<String, String> targetSettings = new HashMap<>();
 
   private final By by;
   private final MirrorOptions options;
@@ -68,7 +72,9 @@ final class Pair implements AutoCloseable {
       return;
     }
     AtomicBoolean stop = new AtomicBoolean();
-    MirrorSettings settings = new MirrorSettings(end(from), end(to), "", "", true);
+    targetSettings.put(EtcdConfig.ENDPOINTS, to.endpoints());
+    MirrorEnd standby = new MirrorEnd(Map.copyOf(targetSettings), Map.of());
+    MirrorSettings settings = new MirrorSettings(end(from), standby, "", "", true);
     FutureTask<Void> run =
         new FutureTask<>(
             () -> {
@@ -85,7 +91,7 @@ final class Pair implements AutoCloseable {
         };
   }
 
-  private static MirrorEnd end(EtcdCluster cluster) {
+  static MirrorEnd end(EtcdCluster cluster) {
     return new MirrorEnd(Map.of(EtcdConfig.ENDPOINTS, cluster.endpoints()), Map.of());
   }
 

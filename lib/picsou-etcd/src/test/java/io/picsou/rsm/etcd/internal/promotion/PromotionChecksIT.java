@@ -433,6 +433,54 @@ class PromotionChecksIT {
   }
 
   @Test
+  void theCheckOfARepeatedPromotionRenewsTheEarlierLeases() throws Exception {
+    start();
+    addLeased(APP, 2, 1, 5);
+    fence();
+    interruptAt("Restored");
+    List<KeyValue> restored = keys(LOCKS);
+    Promotion promotion = new Promotion(Set.of());
+    promotion.check(standby());
+    long later = client.grant(7);
+    await().atMost(Duration.ofMinutes(1)).until(() -> !client.isAlive(later));
+    Pair.prepareClients(promotion, standby(), output::add);
+    assertThat(keys(LOCKS)).hasSize(2).isEqualTo(restored);
+  }
+
+  @Test
+  void theDryRunSaysWhatSkippingTheOrderSaves() throws Exception {
+    start();
+    addLeased(APP, 3, 1, 600);
+    assertThat(Pair.readiness(standby()))
+        .anyMatch(line -> line.matches("With --skip order, it would take .* s less\\..*"));
+    assertThat(Pair.readiness(standby(), Skip.ORDER))
+        .noneMatch(line -> line.contains("--skip order"));
+  }
+
+  @Test
+  void withoutADrainOrABumpTheRevisionIsNotPromised() throws Exception {
+    start();
+    addPlain(1, 1);
+    Standby sink =
+        new Standby(
+            standby().config(),
+            bytes("picsou/applied/a"),
+            standby().scope(),
+            10,
+            10,
+            0,
+            0,
+            0,
+            key -> false);
+    assertThat(Pair.readiness(sink)).doesNotContain(Readiness.MAY_GO_BACKWARDS);
+    assertThat(Pair.readiness(sink, Skip.DRAIN)).contains(Readiness.MAY_GO_BACKWARDS);
+    assertThat(Pair.prepareClients(sink, output::add, Skip.DRAIN)).isFalse();
+    assertThat(output)
+        .contains(Readiness.MAY_GO_BACKWARDS, "Wrote 1 key again without changing any value.")
+        .noneMatch(line -> line.contains("does not go backwards"));
+  }
+
+  @Test
   void keysThatExpireDuringAnInterruptionAreRecoveredInOrder() throws Exception {
     start();
     addLeased(APP, 2, 1, 4);
