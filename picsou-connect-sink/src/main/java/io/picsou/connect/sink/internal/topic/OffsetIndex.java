@@ -21,6 +21,19 @@ final class OffsetIndex {
    */
   private long latest = Long.MIN_VALUE / 2;
 
+  /** The most entries that one offset is known to hold. It is 1 unless records are packed. */
+  private int entriesPerOffset = 1;
+
+  /** Records that one offset holds this many entries. */
+  void onPackedRecord(int entries) {
+    entriesPerOffset = Math.max(entriesPerOffset, entries);
+  }
+
+  /** Returns the fewest offsets that can hold this many entries, judging by the records so far. */
+  long offsetsFor(long entries) {
+    return -Math.floorDiv(-entries, entriesPerOffset);
+  }
+
   /** Adds a point, unless there is one less than a stride before it, or the record is a repeat. */
   void add(long sequence, long offset) {
     if (sequence >= latest && sequence - latest < stride) {
@@ -58,17 +71,22 @@ final class OffsetIndex {
   }
 
   /**
-   * Returns an offset at or before the entry with the given sequence number. If the index has no
-   * earlier point, the result is an estimate that may be too high, because records can use more
-   * offsets than sequence numbers.
+   * Returns an offset from which to look for an entry. It is at or shortly before the entry if the
+   * index has a point nearby. Otherwise it can be wrong in either direction, because a packed
+   * record holds many entries, and transaction markers and repeats use offsets without adding any.
    */
-  long offsetAtOrBefore(long sequence) {
+  long estimate(long sequence) {
     Map.Entry<Long, Long> below = points.floorEntry(sequence);
-    if (below != null) {
+    Map.Entry<Long, Long> above = points.higherEntry(sequence);
+    if (below == null) {
+      return Math.max(0, above.getValue() - offsetsFor(above.getKey() - sequence));
+    }
+    long ahead = sequence - stride - below.getKey();
+    if (above == null || ahead <= 0) {
       return below.getValue();
     }
-    Map.Entry<Long, Long> lowest = points.firstEntry();
-    return Math.max(0, lowest.getValue() - (lowest.getKey() - sequence));
+    long offsets = Math.max(0, above.getValue() - below.getValue());
+    return below.getValue() + (long) ((double) offsets * ahead / (above.getKey() - below.getKey()));
   }
 
   int size() {

@@ -27,12 +27,21 @@ import org.apache.kafka.connect.sink.SinkRecord;
  */
 public final class PartitionCursor {
   /**
-   * How far a record can be from its neighbors in the log. This is more than a source task has in
-   * flight, and keeps a hole from costing a read of the whole topic.
+   * How far a record can be from its neighbors in the log, in entries, and therefore also in
+   * records. This is more than a source task has in flight, and keeps a hole from costing a read of
+   * the whole topic.
    */
   private static final long MAX_DISORDER = 1_000_000;
 
+  /** How many entries a search first goes back. */
   private static final long FIRST_STEP = 64;
+
+  /** A step must reach an earlier record, although transaction markers use offsets too. */
+  private static final long MIN_STEP_OFFSETS = 8;
+
+  /** How often the cursor corrects an estimate for one entry, before it reads all that follows. */
+  private static final int MAX_CORRECTIONS = 16;
+
   private static final int GROWTH = 8;
   private static final int MAX_SNAPSHOTS = 1 << 10;
   private static final long NONE = Long.MAX_VALUE;
@@ -41,11 +50,22 @@ public final class PartitionCursor {
   private static final class Pass {
     final long from;
     long firstOffset = NONE;
+    long lastEntry;
 
     /** Whether it began before the next entry, and whether it has reached a later one. */
     boolean hasEarlier;
 
     boolean hasLater;
+
+    /** Whether it began at an estimate, and so need not read all records up to the next entry. */
+    boolean isEstimated;
+
+    /**
+     * The entries that it has read before the lowest later entry of a search, and from there on.
+     */
+    long entriesBefore;
+
+    long entriesAfter;
 
     Pass(long from) {
       this.from = from;
@@ -93,7 +113,8 @@ public final class PartitionCursor {
     /** Whether the source itself has replaced the entry by a snapshot. */
     boolean isDeclared;
 
-    long step = FIRST_STEP;
+    long step;
+    boolean hasShortenedStep;
     long earliestOffset = NONE;
     boolean hasSeenEnd;
     boolean isUnmeasured;
@@ -112,6 +133,8 @@ public final class PartitionCursor {
 
   /** Whether the current batch has had the next entry. */
   private boolean hasAdvanced;
+
+  private int corrections;
 
   /**
    * Creates a cursor at the consumer's position.
@@ -146,6 +169,7 @@ public final class PartitionCursor {
   public void rewind() {
     if (next <= consumer.highest()) {
       moveTo(estimate());
+      pass.isEstimated = true;
     }
   }
 
@@ -166,6 +190,8 @@ public final class PartitionCursor {
   public void advanceTo(long entry) {
     if (entry > next) {
       next = entry;
+      corrections = 0;
+      pass.isEstimated = false;
       if (search != null) {
         search.takesSnapshot = false;
       }
@@ -182,7 +208,16 @@ public final class PartitionCursor {
     }
     long offset = record.originalKafkaOffset();
     consumer.onEntry(entries.last(), offset);
+    if (!consumer.isOrdered()) {
+      consumer.index.onPackedRecord(entries.count());
+    }
+    if (search == null || offset < search.laterOffset) {
+      pass.entriesBefore += entries.count();
+    } else {
+      pass.entriesAfter += entries.count();
+    }
     position = offset + 1;
+    pass.lastEntry = entries.last();
     pass.firstOffset = Math.min(pass.firstOffset, offset);
     if (entries.first() > next) {
       onLaterRecord(entries, record);
@@ -256,6 +291,7 @@ public final class PartitionCursor {
     pass.hasEarlier = hasEarlier;
     search = new Search();
     search.laterOffset = offset;
+    search.step = firstStep();
     consumer.forgetEnd();
   }
 
@@ -268,9 +304,39 @@ public final class PartitionCursor {
             || (search.later == NONE && advanced)
             || next > consumer.highest())) {
       endSearch(advanced);
-    } else if (!advanced && !consumer.isSeeking()) {
+    } else if (!advanced && !consumer.isSeeking() && !correctEstimate()) {
       continueSearch();
     }
+  }
+
+  /**
+   * Seeks forward if the records show that an estimate was far too low, and returns whether it did.
+   * A pass that began before its offset was reset by the consumer, so the index is out of date.
+   */
+  private boolean correctEstimate() {
+    if (!pass.isEstimated
+        || !pass.hasEarlier
+        || pass.hasLater
+        || pass.firstOffset < pass.from
+        || corrections == MAX_CORRECTIONS) {
+      return false;
+    }
+    // Records can differ in size, so those of this pass limit what the index suggests.
+    long read = position - pass.firstOffset;
+    double offsetsPerEntry = (double) read / (pass.entriesBefore + pass.entriesAfter);
+    long ahead = (long) ((next - 1 - overlap - pass.lastEntry) * offsetsPerEntry);
+    long offset = Math.min(estimate(), position + ahead);
+    if (offset - position <= read) {
+      return false;
+    }
+    corrections++;
+    if (search != null) {
+      search.earliestOffset = NONE;
+      search.step = firstStep();
+    }
+    moveTo(offset);
+    pass.isEstimated = true;
+    return true;
   }
 
   private void continueSearch() {
@@ -302,19 +368,38 @@ public final class PartitionCursor {
   /** The distance grows geometrically, which bounds how often a record is read. */
   private void lookBack() {
     long offset = pass.from - search.step;
+    boolean isEstimated = false;
     if (pass.firstOffset >= search.earliestOffset) {
       // The last step has found no earlier record, so retention has probably deleted them.
-      long limit = search.laterOffset - MAX_DISORDER;
+      long limit = search.laterOffset - consumer.index.offsetsFor(MAX_DISORDER);
       offset = pass.from > limit ? limit : 0;
     } else if (!pass.hasEarlier) {
       offset =
           consumer.isOrdered()
               ? Math.min(pass.from - 1, next - 1 - overlap)
               : Math.min(offset, estimate());
+      isEstimated = true;
+    } else if (!search.hasShortenedStep && offset < packedFloor()) {
+      // If earlier records hold fewer entries, further short steps would each read too much.
+      search.hasShortenedStep = true;
+      offset = Math.min(pass.from - 1, packedFloor());
     }
     search.earliestOffset = pass.firstOffset;
     search.step = Math.min(pass.from, search.step * GROWTH);
     moveTo(Math.max(floor(), offset));
+    pass.isEstimated = isEstimated;
+  }
+
+  /**
+   * Estimates the offset that is {@link #MAX_DISORDER} entries before the gap, with a margin, from
+   * the records of the last pass.
+   */
+  private long packedFloor() {
+    if (pass.entriesBefore == 0) {
+      return 0;
+    }
+    double offsetsPerEntry = (double) (search.laterOffset - pass.firstOffset) / pass.entriesBefore;
+    return search.laterOffset - (long) Math.ceil(1.1 * MAX_DISORDER * offsetsPerEntry);
   }
 
   /** Returns the lowest offset at which the next entry can be. */
@@ -325,7 +410,9 @@ public final class PartitionCursor {
   /** Whether the next entry is known not to be before the position. */
   private boolean hasLookedBack() {
     boolean hasBegunEarly =
-        pass.from <= floor() || (consumer.isOrdered() && (pass.hasEarlier || pass.from < next));
+        pass.from <= floor()
+            || (pass.hasEarlier && pass.entriesBefore >= MAX_DISORDER)
+            || (consumer.isOrdered() && (pass.hasEarlier || pass.from < next));
     return search.isDeclared || (hasBegunEarly && (pass.hasLater || isPastHighest()));
   }
 
@@ -339,8 +426,12 @@ public final class PartitionCursor {
     }
   }
 
+  private long firstStep() {
+    return Math.max(MIN_STEP_OFFSETS, consumer.index.offsetsFor(FIRST_STEP));
+  }
+
   private long estimate() {
-    return consumer.index.offsetAtOrBefore(consumer.index.covers(next) ? next : next - overlap);
+    return consumer.index.estimate(consumer.index.covers(next) ? next : next - overlap);
   }
 
   private void moveTo(long offset) {
@@ -407,7 +498,7 @@ public final class PartitionCursor {
             || !pass.hasEarlier
             || search.hasSeenEnd
             || search.isUnmeasured
-            || position - search.laterOffset > MAX_DISORDER);
+            || Math.max(position - search.laterOffset, pass.entriesAfter) > MAX_DISORDER);
   }
 
   /**

@@ -13,7 +13,7 @@ class OffsetIndexTest {
     }
 
     assertThat(index.size()).isLessThanOrEqualTo(OffsetIndex.MAX_POINTS);
-    assertThat(index.offsetAtOrBefore(1_234_567)).isBetween(2 * 1_230_000L, 2 * 1_234_567L);
+    assertThat(index.estimate(1_234_567)).isBetween(2 * 1_230_000L, 2 * 1_234_567L);
   }
 
   @Test
@@ -22,6 +22,19 @@ class OffsetIndexTest {
     index.add(1000, 2500);
 
     assertThat(index.covers(400)).isFalse();
-    assertThat(index.offsetAtOrBefore(400)).isEqualTo(1900);
+    assertThat(index.estimate(400)).isEqualTo(1900);
+
+    index.onPackedRecord(250);
+    assertThat(index.estimate(400)).isEqualTo(2497);
+  }
+
+  @Test
+  void interpolatesOnlyBetweenDistantPoints() {
+    OffsetIndex index = new OffsetIndex();
+    index.add(1_000, 10);
+    index.add(101_000, 1_010);
+
+    assertThat(index.estimate(1_200)).isEqualTo(10);
+    assertThat(index.estimate(51_000)).isBetween(500L, 510L);
   }
 }
