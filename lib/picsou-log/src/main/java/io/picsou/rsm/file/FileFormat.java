@@ -38,11 +38,15 @@ enum FileFormat {
       return encoded;
     }
     int overhead = EntryCodec.OVERHEAD_BYTES;
-    ByteBuffer lines = ByteBuffer.allocate(entries.sizeBytes() - entries.count() * (overhead - 1));
-    for (int at = 0; at < entries.sizeBytes(); at += entries.sizeAt(at)) {
-      lines.put(encoded.slice(at + overhead, entries.sizeAt(at) - overhead)).put((byte) '\n');
+    byte[] lines = new byte[entries.sizeBytes() - entries.count() * (overhead - 1)];
+    for (int at = 0, end = 0; at < entries.sizeBytes(); ) {
+      int length = entries.sizeAt(at) - overhead;
+      encoded.get(at + overhead, lines, end, length);
+      at += overhead + length;
+      end += length;
+      lines[end++] = '\n';
     }
-    return lines.flip();
+    return ByteBuffer.wrap(lines);
   }
 
   /** Returns what must be equal in all copies of the entry at an offset of a frame. */

@@ -2,17 +2,17 @@ package io.picsou.rsm.file;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import java.io.IOException;
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
 import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.List;
 
 /**
  * Reads each line of a file as an entry. The payload is every byte before the line feed. Nothing is
@@ -20,6 +20,11 @@ import java.util.List;
  */
 final class LineScanner implements EntryScanner {
   static final int MAX_LINE_BYTES = EntryCodec.MAX_ENTRY_BYTES - EntryCodec.OVERHEAD_BYTES;
+
+  private static final VarHandle WORDS =
+      MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+  private static final long LOW_BITS = 0x0101010101010101L;
+  private static final long HIGH_BITS = 0x8080808080808080L;
 
   private final Path path;
   private final FileChannel channel;
@@ -87,7 +92,9 @@ final class LineScanner implements EntryScanner {
   private int read(byte[] into, long from) throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(into);
     FileBytes.read(channel, bytes, from);
-    return pages.finalBytes(channel, from, into, bytes.position());
+    int length = bytes.position();
+    boolean hasZeros = indexOf(0, into, 0, length) < length;
+    return hasZeros ? pages.finalBytes(channel, from, into, length) : length;
   }
 
   /** Returns the position at which the last lines before the end of a line begin. */
@@ -108,27 +115,52 @@ final class LineScanner implements EntryScanner {
 
   /** Returns the index of the next line feed, or the length if there is none. */
   static int lineEnd(byte[] bytes, int from, int length) {
+    return indexOf('\n', bytes, from, length);
+  }
+
+  /** Compares eight bytes at a time, because a loop over single bytes dominates a reader's time. */
+  private static int indexOf(int value, byte[] bytes, int from, int length) {
+    long pattern = value * LOW_BITS;
     int at = from;
-    while (at < length && bytes[at] != '\n') {
+    for (; at <= length - Long.BYTES; at += Long.BYTES) {
+      long word = (long) WORDS.get(bytes, at) ^ pattern;
+      if (((word - LOW_BITS) & ~word & HIGH_BITS) != 0) {
+        break; // One of the bytes of the word is zero.
+      }
+    }
+    while (at < length && bytes[at] != value) {
       at++;
     }
     return at;
   }
 
   private Frame encode(byte[] bytes, int length, int maxBytes) {
-    List<Entry> lines = new ArrayList<>();
-    long size = 0;
+    int[] ends = new int[64];
+    int count = 0;
+    int size = 0;
     int start = 0;
     for (int end = lineEnd(bytes, 0, length); end < length; end = lineEnd(bytes, start, length)) {
-      size += EntryCodec.OVERHEAD_BYTES + end - start;
-      if (size > maxBytes && !lines.isEmpty()) {
+      int entryBytes = EntryCodec.OVERHEAD_BYTES + end - start;
+      if (count > 0 && entryBytes > maxBytes - size) {
         break;
       }
-      lines.add(Entry.of(nextSequence++, Arrays.copyOfRange(bytes, start, end)));
+      if (count == ends.length) {
+        ends = Arrays.copyOf(ends, 2 * count);
+      }
+      ends[count++] = end;
+      size += entryBytes;
       start = end + 1;
     }
+    if (count == 0) {
+      return null;
+    }
+    ByteBuffer encoded = ByteBuffer.allocate(size);
+    for (int line = 0; line < count; line++) {
+      int from = line == 0 ? 0 : ends[line - 1] + 1;
+      EntryCodec.encode(nextSequence++, bytes, from, ends[line] - from, encoded);
+    }
     offset += start;
-    return lines.isEmpty() ? null : Frame.of(lines);
+    return Frame.trusted(nextSequence - count, count, encoded.flip());
   }
 
   @Override

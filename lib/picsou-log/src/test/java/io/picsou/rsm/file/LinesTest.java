@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -91,6 +92,21 @@ class LinesTest {
       Files.writeString(text, "\n", APPEND);
 
       Logs.assertSame(Logs.readAll(reader, 100), line(2, "x".repeat(bytes)).entries());
+    }
+  }
+
+  @Test
+  void findsALineFeedAtEveryPositionAmongAllOtherBytes() {
+    byte[] bytes = new byte[27];
+    for (int other = '\n' + 1; other < '\n' + 256; other++) {
+      for (int at = 0; at < bytes.length; at++) {
+        Arrays.fill(bytes, (byte) other);
+        bytes[at] = '\n';
+
+        assertThat(LineScanner.lineEnd(bytes, 0, bytes.length)).isEqualTo(at);
+        assertThat(LineScanner.lineEnd(bytes, at + 1, bytes.length)).isEqualTo(bytes.length);
+        assertThat(LineScanner.lineEnd(bytes, 0, at / 2)).isEqualTo(at / 2);
+      }
     }
   }
 
