@@ -14,8 +14,8 @@ cd "$(dirname "$0")/.."
 names=()
 declare -A commands directories
 
-# define NAME ARGUMENTS adds a measurement with these arguments of picsou bench, or with "pair" and those of measure_pair.
-# Its servers keep their files in $directory.
+# define NAME ARGUMENTS adds a measurement with these arguments of picsou bench, or with "pair" or "files" and those
+# of measure_pair or measure_files. Its servers keep their files in $directory.
 define() {
   names+=("$1")
   commands[$1]=$2
@@ -36,6 +36,14 @@ measure_pair() {
   done
 }
 
+# measure_files MAVEN_OPTION... runs FileLinkCostIT, which has its own rounds.
+measure_files() {
+  printf 'FileLinkCostIT %s\n%s; data on %s\n\n' "$*" "$version" "$file_system"
+  MODULES=system scripts/run-tests.sh benchmark -Dtest=None -Dsurefire.failIfNoSpecifiedTests=false \
+    -Dit.test=FileLinkCostIT -Dpicsou.data="$data" "$@" >&2 || return
+  sed -n 's/^result: //p' integration-tests/target/failsafe-reports/*.FileLinkCostIT-output.txt
+}
+
 # measure NAME
 measure() {
   local arguments data=${directories[$1]} file_system
@@ -43,6 +51,8 @@ measure() {
   read -r -a arguments <<<"${commands[$1]}"
   if [ "${arguments[0]}" = pair ]; then
     measure_pair "${arguments[@]:1}"
+  elif [ "${arguments[0]}" = files ]; then
+    measure_files "${arguments[@]:1}"
   else
     [[ "${commands[$1]}" != *etcd* ]] || scripts/install-etcd.sh >/dev/null || return
     printf './picsou bench %s\n%s; data on %s\n\n' "${commands[$1]}" "$version" "$file_system"
@@ -90,6 +100,7 @@ for replicas in 4 10 19; do
 done
 define claim-cpu "$durable --strategies PICSOU,ATA --replicas 7 --bytes 1000000 --byzantine ack-inf --warmup 2 --seconds 10"
 define mirrormaker 'connect --systems PICSOU,PACKED,MIRRORMAKER --bytes 1000 --entries 600000 --warm-up 4 --rounds 3'
+define file-link 'files -Dpicsou.lines=500000 -Dpicsou.seconds=10'
 define copy-age 'pair copyAge -Dpicsou.keys=50000 -Dpicsou.seconds=30'
 define planned-switch 'pair plannedSwitch -Dpicsou.keys=200000'
 define etcd "$etcd"

@@ -48,10 +48,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.AnnotatedElementContext;
-import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.io.TempDirFactory;
 
 /**
  * The measurements of a pair that scripts/benchmarks.sh runs, by default at a small size. They
@@ -92,17 +89,7 @@ class PairSpeedIT {
   private static final List<String> COMMAND_OPTIONS =
       List.of("-Xms512m", "-Xmx1g", "-XX:+UseParallelGC", "-XX:TieredStopAtLevel=1");
 
-  /** Creates the directory of the servers. */
-  static final class Data implements TempDirFactory {
-    @Override
-    public Path createTempDirectory(AnnotatedElementContext element, ExtensionContext context)
-        throws IOException {
-      return Files.createTempDirectory(
-          Path.of(System.getProperty("picsou.data", "target")).toAbsolutePath(), "picsou-pair");
-    }
-  }
-
-  @TempDir(factory = Data.class)
+  @TempDir(factory = TestFiles.DataDirectory.class)
   private Path directory;
 
   private final Closer servers = Closer.create();
