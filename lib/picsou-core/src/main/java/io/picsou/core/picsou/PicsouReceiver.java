@@ -23,7 +23,7 @@ import java.util.List;
  * forwards those from senders to its peers, delivers them in order, acknowledges them, and fetches
  * missing ones from peers.
  */
-public final class PicsouReceiver extends AbstractReceiver implements Dispute.Observer {
+public final class PicsouReceiver extends AbstractReceiver {
   /** The approximate maximum size of the response to one fetch. */
   static final int FETCH_BYTES = 4 << 20;
 
@@ -339,7 +339,7 @@ public final class PicsouReceiver extends AbstractReceiver implements Dispute.Ob
     return repair.retainAfter();
   }
 
-  @Override
+  /** Returns the current dispute between the senders' logs, or null. */
   public Dispute dispute() {
     return vouching.dispute();
   }

@@ -4,6 +4,7 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.netty.handler.ssl.SslContext;
 import io.picsou.core.cluster.Link;
+import io.picsou.core.picsou.PicsouReceiver;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Peer;
@@ -219,7 +220,7 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
    * fingerprint, must be the same whenever they are read again.
    */
   Dispute dispute() {
-    Dispute found = core instanceof Dispute.Observer receiver ? receiver.dispute() : null;
+    Dispute found = core instanceof PicsouReceiver receiver ? receiver.dispute() : null;
     return found != null && found.isReplacement() && network.fingerprint().length() == 0
         ? null
         : found;

@@ -10,10 +10,4 @@ import java.util.List;
  * @param isReplacement if true, the senders agree with each other, but contradict a digest that was
  *     agreed before. If false, they contradict each other, and too few agree to outvote the rest
  */
-public record Dispute(long sequence, List<Integer> senders, boolean isReplacement) {
-  /** A receiver that counts vouchers. */
-  public interface Observer {
-    /** Returns the current dispute, or null. */
-    Dispute dispute();
-  }
-}
+public record Dispute(long sequence, List<Integer> senders, boolean isReplacement) {}
