@@ -99,6 +99,12 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   /** This is null unless the target has failed, and has not recovered since. */
   private StoppedReplica stopped;
 
+  /**
+   * The entries that were queued when the target failed. Those that it has already are compared at
+   * each retry, because the cursor reads only new ones again, and a difference may be the failure.
+   */
+  private final List<Frame> uncompared = new ArrayList<>();
+
   ApplierSinkTask(ConnectorSettings settings) {
     this(settings, System::nanoTime);
   }
@@ -302,6 +308,10 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     }
     long applied = opened.map(target -> target.applier().applied()).orElse(taskMetrics.durable());
     stopped = new StoppedReplica(reason, applied, nanoTime.getAsLong());
+    for (Frame frame = log.peek(); frame != null && comparesRepeats(); frame = log.peek()) {
+      uncompared.add(frame);
+      log.remove();
+    }
     try {
       closeDestination();
     } catch (RuntimeException e) {
@@ -373,6 +383,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     EntryApplier target = openTarget();
     target.keepUp();
     if (cursor == null) {
+      compareAgain(target);
       cursor =
           new PartitionCursor(consumer, target.applied() + 1, overlap(), gaps::showsReadySnapshot);
       cursor.rewind();
@@ -402,6 +413,15 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
       context.timeout(SEARCH_POLL_TIMEOUT.toMillis());
     }
     checkIdlePartition(target.applied());
+  }
+
+  private void compareAgain(EntryApplier target) throws InterruptedException {
+    for (Frame frame : uncompared) {
+      if (frame.first() <= target.applied()) {
+        target.apply(frame.slice(frame.first(), Math.min(frame.last(), target.applied())));
+      }
+    }
+    uncompared.clear();
   }
 
   private int overlap() {

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.connect.sink.internal.apply.StoppedReplica;
+import io.picsou.core.entry.Entry;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -94,6 +95,21 @@ class StoppedReplicaTest {
     run(3);
     assertThat(copy).hasSize(200 * LINE_BYTES);
     assertThat(stall("Reason")).isNull();
+  }
+
+  @Test
+  void aRepeatedEntryThatDiffersStopsItForGood() throws Exception {
+    worker.append(1, 49);
+    long offset = worker.topic.lastKey() + 1;
+    worker.topic.put(offset, FakeWorker.record(offset, Entry.of(50, new byte[] {'x'})));
+    worker.append(51, 200);
+    run(50);
+    worker.topic.headMap(offset + 10).clear();
+    run(50);
+
+    assertThat((String) stall("Reason")).contains("its entry 50 differs");
+    assertThat(copy).hasSize(100 * LINE_BYTES);
+    assertThat(worker.commit()).isEmpty();
   }
 
   @Test

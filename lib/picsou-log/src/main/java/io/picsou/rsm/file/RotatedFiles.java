@@ -67,6 +67,11 @@ final class RotatedFiles {
       }
     }
 
+    /** Returns whether the content may have this size. Only gzip reveals it, modulo 2^32. */
+    boolean mayHaveSize(long bytes) throws IOException {
+      return isCompressed() ? !isGzip() || gzipSize() == (int) bytes : size == bytes;
+    }
+
     private boolean isGzip() {
       return path.toString().endsWith(".gz") && size >= Integer.BYTES;
     }
@@ -214,7 +219,11 @@ final class RotatedFiles {
     Member file = files.get(position);
     for (int other = 0; other < files.size() && hasComparableTime(file); other++) {
       int age = files.get(other).modified().compareTo(file.modified());
-      if (hasComparableTime(files.get(other)) && (other < position ? age > 0 : age < 0)) {
+      // Compression may set a new time, but programs compress their files in order.
+      boolean isAlike = files.get(other).isCompressed() == file.isCompressed();
+      if (isAlike
+          && hasComparableTime(files.get(other))
+          && (other < position ? age > 0 : age < 0)) {
         return files.get(other);
       }
     }
@@ -222,6 +231,6 @@ final class RotatedFiles {
   }
 
   private boolean hasComparableTime(Member file) {
-    return file.size() > 0 && !file.isCompressed() && !file.path().equals(current);
+    return file.size() > 0 && !file.path().equals(current);
   }
 }

@@ -33,7 +33,7 @@ final class RotationFollower extends PollingReader {
   /** How often the files are listed while the new one is empty. */
   private static final Duration LISTING_INTERVAL = Duration.ofMillis(200);
 
-  /** A shorter beginning may be common to many files, so only an inode can confirm it. */
+  /** A shorter beginning may be common to many files, so it does not identify one. */
   private static final int DISTINCT_BYTES = 256;
 
   private static final byte[] NO_BYTES = {};
@@ -236,7 +236,11 @@ final class RotationFollower extends PollingReader {
     }
     int index = offset.position() == 0 ? -1 : indexOfOffset(files);
     if (index >= 0 && !files.get(index).isCompressed()) {
-      open(files.get(index), marks.withInode(files.get(index).inode()), offset);
+      Member previous = predecessor(files, index);
+      // Older files may precede a log whose source has only now begun to follow rotations.
+      long previousInode =
+          marks.inode() == 0 && previous != null ? previous.inode() : marks.previousInode();
+      open(files.get(index), marks.withInodes(files.get(index).inode(), previousInode), offset);
     } else {
       Member next = successor(files, index);
       if (next != null) {
@@ -256,7 +260,11 @@ final class RotationFollower extends PollingReader {
     long inode = marks.inode();
     List<Member> same = matching.stream().filter(each -> each.inode() == inode).toList();
     if (!same.isEmpty()) {
-      return files.indexOf(same.get(0));
+      int index = files.indexOf(same.get(0));
+      if (offset.position() < DISTINCT_BYTES && !isKnownPredecessor(predecessor(files, index))) {
+        throw mayOnlyBeginAlike(same.get(0));
+      }
+      return index;
     }
     if (matching.isEmpty()) {
       throw missingLines(
@@ -268,7 +276,7 @@ final class RotationFollower extends PollingReader {
     }
     if (files.stream().anyMatch(each -> each.inode() == inode)) {
       throw missingLines(
-          "the file with that line was copied to %s and then truncated, as by copytruncate"
+          "the file with that line was copied to %s and then truncated, as by copytruncate. If you have restored that file yourself, remove the field inode from the offset"
               .formatted(found.path()));
     }
     // An offset without an inode was written while the source read only the current file.
@@ -277,10 +285,34 @@ final class RotationFollower extends PollingReader {
             ? matching.size() == 1 || found.path().equals(path)
             : matching.size() == 1 && offset.position() >= DISTINCT_BYTES;
     if (!isCertain) {
-      throw missingLines(
-          "the file with that line is gone, and %s may only begin alike".formatted(found.path()));
+      throw mayOnlyBeginAlike(found);
     }
     return files.indexOf(found);
+  }
+
+  private ReplacedLogException mayOnlyBeginAlike(Member file) {
+    return missingLines(
+        "the file with that line is gone, and %s may only begin alike".formatted(file.path()));
+  }
+
+  /** Returns the last file with content before the one at an index, or null. */
+  private static Member predecessor(List<Member> files, int index) throws IOException {
+    for (int before = index - 1; before >= 0; before--) {
+      if (!files.get(before).isEmpty()) {
+        return files.get(before);
+      }
+    }
+    return null;
+  }
+
+  /** A new file can get the inode of a deleted one, but it then follows another file. */
+  private boolean isKnownPredecessor(Member file) throws IOException {
+    if (file == null || file.inode() == marks.previousInode()) {
+      return true;
+    }
+    return marks.previousSize() == 0
+        ? marks.previousInode() != 0
+        : file.mayHaveSize(marks.previousSize());
   }
 
   private boolean hasOffset(Member member) throws IOException {

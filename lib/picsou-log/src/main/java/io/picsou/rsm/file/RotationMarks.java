@@ -40,8 +40,8 @@ record RotationMarks(
     return new RotationMarks(first, inode, previousInode, previousSize, fingerprint.merge(grown));
   }
 
-  RotationMarks withInode(long found) {
-    return new RotationMarks(first, found, previousInode, previousSize, fingerprint);
+  RotationMarks withInodes(long own, long previous) {
+    return new RotationMarks(first, own, previous, previousSize, fingerprint);
   }
 
   Map<String, Object> fields() {

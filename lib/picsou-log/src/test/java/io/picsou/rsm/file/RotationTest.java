@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -111,6 +112,17 @@ class RotationTest {
   }
 
   @Test
+  void aNewFileWithTheSameInodeAndHeaderIsNotTakenForACompressedOne() throws Exception {
+    log.append("1\n");
+    rotateAndAppend("id,state\n2\n", "id,state\n3\n");
+    log.compress(0);
+    fields = Map.of("inode", RotatedFiles.inode(log.path));
+    restart();
+
+    assertMissing(2, "may only begin alike");
+  }
+
+  @Test
   void aFileInTheMiddleIsGone() throws Exception {
     rotateAndAppend("2\n", "3\n", "4\n");
     Path middle = log.rotated.get(1);
@@ -180,6 +192,20 @@ class RotationTest {
     Files.move(log.path, Path.of(log.path + ".1"));
     log.append(Path.of(log.path + ".2"), "2\n");
     log.append("3\n");
+    assertMissing(2, "another order than their modification times");
+  }
+
+  @Test
+  void compressedFilesWhoseNumbersGrowWithTimeAreRefused() throws Exception {
+    rotateAndAppend("2\n", "3\n");
+    log.compress(0);
+    log.compress(1);
+    Path finished = Files.move(log.rotated.get(0), log.path.resolveSibling("swap"));
+    Files.setLastModifiedTime(finished, FileTime.fromMillis(0));
+    Files.move(log.rotated.get(1), log.rotated.get(0));
+    Files.move(finished, log.rotated.get(1));
+    restart();
+
     assertMissing(2, "another order than their modification times");
   }
 
