@@ -95,10 +95,10 @@ class FileLinkCostIT {
       rest = new ConnectRest(workers.urls().get(0));
       // All systems share the JVMs, so each one warms them up before any is measured.
       for (Setup setup : Setup.values()) {
-        new Copy("warm" + setup.ordinal(), setup).measure(WARM_UP_ROUNDS);
+        new Copy("warm" + setup, setup).measure(WARM_UP_ROUNDS);
       }
       for (Setup setup : Setup.values()) {
-        List<Round> rounds = new Copy("log" + setup.ordinal(), setup).measure(1 + ROUNDS);
+        List<Round> rounds = new Copy("log" + setup, setup).measure(1 + ROUNDS);
         results.put(setup, rounds.subList(1, rounds.size())); // The first one includes the start.
       }
     }
