@@ -4,6 +4,7 @@ import io.picsou.core.cluster.Link;
 import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.internal.Dispute;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -30,7 +31,14 @@ public final class LogDifferences {
   private static final String REPAIR =
       "Compare the senders' logs there, and see docs/troubleshooting.md#the-replicas-logs-differ";
 
+  /**
+   * How many findings are logged until a replica restarts. A later one corrects the entry, but a
+   * Byzantine replica can cause any number.
+   */
+  private static final int MAX_WARNINGS = 4;
+
   private final Link link;
+  private final Map<Peer, Integer> warnings = new HashMap<>();
   private final Map<Peer, Finding> findings = new ConcurrentHashMap<>();
 
   /** The findings of the current dispute. They end with it. */
@@ -92,9 +100,9 @@ public final class LogDifferences {
     return known == null || entry < known.differingEntry();
   }
 
-  /** Logs only a replica's first finding, because a Byzantine one can cause any number. */
   private void report(Peer peer, long entry, String text) {
-    if (findings.put(peer, new Finding(entry, text)) == null) {
+    findings.put(peer, new Finding(entry, text));
+    if (warnings.merge(peer, 1, Integer::sum) <= MAX_WARNINGS) {
       LOG.warn("{}", text);
     }
   }
@@ -133,6 +141,7 @@ public final class LogDifferences {
    */
   void onRestart(Peer peer) {
     findings.remove(peer);
+    warnings.remove(peer);
   }
 
   public Finding of(Peer peer) {
