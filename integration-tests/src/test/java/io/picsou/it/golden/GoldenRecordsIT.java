@@ -41,7 +41,11 @@ class GoldenRecordsIT {
     Map<String, String> settings =
         Map.of("file.path", release.resolve("version-2.log").toString(), "rsm.id", "007");
 
-    assertResumes(new FileSourceTask(), settings, records(release, "file"));
+    List<StoredRecord> recorded = records(release, "file");
+    // Releases up to 1.6.0 have no fingerprint. All other headers must be the same.
+    recorded.forEach(each -> each.headers().putIfAbsent("picsou.fingerprint", "x2a7a438d"));
+
+    assertResumes(new FileSourceTask(), settings, recorded);
   }
 
   @ParameterizedTest

@@ -121,7 +121,7 @@ class FilePlacementTest {
     deliver(1);
 
     assertThat(entries("b-1")).isEqualTo(10);
-    assertThat(stall()).contains("b-0", "restart");
+    assertThat(stall()).contains("b-0", "tries again");
     assertThat(worker.paused).isTrue();
     assertThat(worker.committed).isZero();
   }
