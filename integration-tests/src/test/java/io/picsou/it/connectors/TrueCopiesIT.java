@@ -26,7 +26,14 @@ class TrueCopiesIT extends FileLinks {
     Files.writeString(file("orders", "a", 1), "replica 1 has restarted\n", APPEND);
     append("orders", 1_001, 10_000);
     awaitCopies("orders", 10_000);
-    awaitProblem("The log of sender 1 of link orders-to-b differs", "near entry 1001");
+    awaitProblem("The log of sender 1 of link orders-to-b differs");
+    // A receiver names the start of the run of 256 entries, unless it has confirmed a part of it.
+    await()
+        .atMost(TIMEOUT)
+        .untilAsserted(
+            () ->
+                assertThat(status(1, worker.address(), "--jmx", "localhost:" + jmxPort))
+                    .containsPattern("near entry (769|7[7-9]\\d|[89]\\d\\d|100[01]) "));
 
     worker.rest().reset("orders-1-reader");
     Files.writeString(file("orders", "a", 1), lines("orders", 1, 10_000));
