@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogDifferences {
   /**
-   * What is known about one replica's log. The component names are metric names.
+   * A receiver's finding about one replica's log. The component names are metric names.
    *
    * @param differingEntry an entry near the first difference, or 0 if none is known
    * @param difference the finding and its remedy, or an empty string

@@ -32,7 +32,7 @@ final class SpaceBudget {
   private long superseded;
   private long credit;
 
-  /** What was compacted a moment ago. etcd takes a while to free it. */
+  /** The bytes that a recent compaction has released. etcd takes a while to free them. */
   private long compacted;
 
   private long compactedNanos;
