@@ -12,7 +12,7 @@ import io.picsou.core.quack.Quorum;
  *
  * <p>The first request goes to the sender after the leader, and each retry to the next sender, so
  * that u + 1 rounds reach a correct one. If the leader has been silent for a timeout, the receiver
- * also requests the next view.
+ * also requests the next view. {@link RequestTimeouts} adapts these times to the network.
  */
 final class ResendRequests {
   /** The maximum number of gaps that are requested at a time. */
@@ -30,8 +30,7 @@ final class ResendRequests {
 
   private final Link link;
   private final EntryStore store;
-  private final long requestDelayNanos;
-  private final long timeoutNanos;
+  private final RequestTimeouts timeouts;
   private final long[] offered;
   private final long[] held;
   private final Quorum senders;
@@ -42,6 +41,10 @@ final class ResendRequests {
   private int lastAsked = NOBODY;
 
   private long stuckAt = NOT_STUCK;
+  private long stuckSinceNanos;
+  private long lastHeld;
+  private long progressAtNanos;
+  private long askedAtNanos;
   private long dueNanos;
   private long silentSinceNanos;
   private boolean asked;
@@ -50,8 +53,8 @@ final class ResendRequests {
   ResendRequests(Link link, LinkOptions options, EntryStore store) {
     this.link = link;
     this.store = store;
-    this.requestDelayNanos = options.minReorderWindow().toNanos();
-    this.timeoutNanos = StreamTimeouts.TIMEOUT_FACTOR * requestDelayNanos;
+    this.timeouts = new RequestTimeouts(options);
+    this.lastHeld = store.held();
     this.offered = new long[link.sending().size()];
     this.held = new long[link.receiving().size()];
     this.senders = new Quorum(link.sending());
@@ -92,20 +95,28 @@ final class ResendRequests {
     if (!started) {
       started = true;
       silentSinceNanos = nowNanos;
+      progressAtNanos = nowNanos;
+    }
+    if (store.held() > lastHeld) {
+      onProgress(nowNanos);
     }
     if (!hasMissingEntries()) {
       stuckAt = NOT_STUCK;
       lastAsked = NOBODY;
+      asked = false;
       return Long.MAX_VALUE;
     }
     if (store.held() != stuckAt) {
       stuckAt = store.held();
-      dueNanos = nowNanos + requestDelayNanos;
+      stuckSinceNanos = nowNanos;
+      dueNanos = nowNanos + timeouts.requestDelayNanos();
       asked = false;
     }
+    long timeoutNanos = timeouts.timeoutNanos();
     if (nowNanos - dueNanos >= 0) {
       lastAsked = nextToAsk();
       asked = true;
+      askedAtNanos = nowNanos;
       dueNanos = nowNanos + timeoutNanos;
       ask(lastAsked, output);
     }
@@ -115,6 +126,22 @@ final class ResendRequests {
       output.requestView(view);
     }
     return asked ? Math.min(dueNanos, silentSinceNanos + timeoutNanos) : dueNanos;
+  }
+
+  /**
+   * Measures the wait that has ended. An answer counts from its request, because the timeouts would
+   * otherwise lengthen themselves. If the leader's copy came first, the request was premature.
+   */
+  private void onProgress(long nowNanos) {
+    boolean fromLeader = silentSinceNanos == nowNanos;
+    if (asked && !fromLeader) {
+      timeouts.sample(nowNanos - askedAtNanos, /* idleNanos= */ 0, nowNanos);
+    } else {
+      long idleUntilNanos = stuckAt == NOT_STUCK ? nowNanos : stuckSinceNanos;
+      timeouts.sample(nowNanos - progressAtNanos, idleUntilNanos - progressAtNanos, nowNanos);
+    }
+    lastHeld = store.held();
+    progressAtNanos = nowNanos;
   }
 
   /**
