@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.function.Function;
 import java.util.function.LongToIntFunction;
 import java.util.stream.LongStream;
 
@@ -31,6 +32,9 @@ import java.util.stream.LongStream;
  */
 final class ScriptedLink {
   private record Event(long atNanos, long order, Runnable action) {}
+
+  /** A message on its way between two replicas. */
+  record Sent(Peer from, Peer to, Message message) {}
 
   static final long MILLIS = 1_000_000;
 
@@ -61,6 +65,10 @@ final class ScriptedLink {
   long durableDelayNanos = 3 * MILLIS;
   int runLength = 50;
   LongToIntFunction payloadBytes = sequence -> 20;
+
+  /** Returns what the network carries in place of a message, or null to drop it. */
+  Function<Sent, Message> interceptor = Sent::message;
+
   private final Random random;
   private final Map<Long, Frame> log = new HashMap<>();
   private final PriorityQueue<Event> events =
@@ -322,13 +330,17 @@ final class ScriptedLink {
   }
 
   private void transmit(Node from, Envelope out) {
+    Message message = interceptor.apply(new Sent(from.peer, out.peer(), out.message()));
+    if (message == null) {
+      return;
+    }
     int copies = random.nextDouble() < loss ? 0 : random.nextDouble() < repeat ? 2 : 1;
-    if (copies == 0 && out.message() instanceof Message.Data data) {
+    if (copies == 0 && message instanceof Message.Data data) {
       lost.add(data.frame());
     }
     for (int i = 0; i < copies; i++) {
       long delay = minDelayNanos + random.nextLong(maxDelayNanos - minDelayNanos + 1);
-      Envelope in = new Envelope(from.peer, out.epochs(), out.message());
+      Envelope in = new Envelope(from.peer, out.epochs(), message);
       at(
           delay,
           () -> {
