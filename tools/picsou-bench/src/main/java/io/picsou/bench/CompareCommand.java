@@ -9,7 +9,7 @@ import io.picsou.bench.compare.CompareResult;
 import io.picsou.bench.compare.CompareText;
 import io.picsou.bench.compare.Comparison;
 import io.picsou.bench.net.ControlNamespace;
-import io.picsou.cli.Picsou;
+import io.picsou.bench.replica.ReplicaHost;
 import io.picsou.cli.process.Interruption;
 import io.picsou.cli.process.Progress;
 import io.picsou.cli.process.TemporaryFiles;
@@ -118,7 +118,7 @@ final class CompareCommand implements Callable<Integer> {
             }
           };
       String version = spec.root().version()[0];
-      return new Comparison(options, Picsou.class, version, directory, watch)
+      return new Comparison(options, ReplicaHost.class, version, directory, watch)
           .withCeiling(!noCeiling)
           .run();
     }

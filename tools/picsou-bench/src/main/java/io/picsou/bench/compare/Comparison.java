@@ -51,8 +51,8 @@ public final class Comparison {
   /**
    * Prepares a comparison.
    *
-   * @param main the main class of the {@code picsou} command, with which the replicas' processes
-   *     start
+   * @param main {@code ReplicaHost} or the main class of the {@code picsou} command, with which the
+   *     replicas' processes start
    * @param version the version of the command
    * @param directory for temporary files
    */

@@ -44,7 +44,7 @@ final class Fleet implements AutoCloseable {
   /**
    * Starts the processes, and waits until their replicas are connected.
    *
-   * @param main the main class of the {@code picsou} command
+   * @param main {@code ReplicaHost} or the main class of the {@code picsou} command
    */
   static Fleet start(
       List<RolePlan> roles, CompareOptions.Hosting hosting, Sites sites, Class<?> main, Path output)

@@ -28,8 +28,10 @@ final class HostProcess implements AutoCloseable {
   /** The timeout for a response, which includes the time to start the process. */
   private static final long RESPONSE_TIMEOUT_SECONDS = 120;
 
-  /** The process is killed if it has not exited after this time. */
-  private static final long STOP_TIMEOUT_SECONDS = 10;
+  /**
+   * The process is killed if it has not exited after this time. Its results have been read by then.
+   */
+  private static final long STOP_TIMEOUT_SECONDS = 2;
 
   private static final String ENDED = "";
   private static final ObjectMapper JSON = JsonMapper.builder().build();
@@ -52,7 +54,7 @@ final class HostProcess implements AutoCloseable {
    *
    * @param prefix is put before the command line, for example to enter a network namespace
    * @param java the JVM options
-   * @param main the main class of the {@code picsou} command
+   * @param main {@code ReplicaHost} or the main class of the {@code picsou} command
    * @param directory for the file with its standard error
    */
   static HostProcess start(
@@ -125,6 +127,6 @@ final class HostProcess implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    process.destroyForcibly();
+    process.destroyForcibly().onExit().join();
   }
 }

@@ -56,6 +56,15 @@ public final class ReplicaHost {
     this.opener = opener;
   }
 
+  /**
+   * Does the same as {@code picsou bench replica}, and ignores its arguments. Setting up the parser
+   * of all commands would cost each process about a second.
+   */
+  public static void main(String[] arguments) throws IOException {
+    serve(System.in, System.out);
+    System.exit(0);
+  }
+
   /** Executes commands until the input is closed. */
   public static void serve(InputStream input, PrintStream output) throws IOException {
     serve(input, output, role -> role.kind().open(role));
