@@ -71,11 +71,8 @@ worker_loss+=' --give-up 20 --java=-XX:+UseSerialGC --java=-XX:TieredStopAtLevel
 long_line='connect --bytes 10000 --line-mbit 200 --rtt-ms 60 --seconds 8 --rounds 3'
 durable='compare --rounds 3 --no-ceiling --acks durable'
 plain_kafka="$durable --strategies PICSOU,KAFKA --bytes 10000 --set topic.retention.bytes=536870912"
-# Entries pile up until a crash is detected. The warm-up must outlast their delivery, which would inflate the throughput.
-nic="$durable --bytes 10000 --nic-mbit 40 --warmup 4 --seconds 20"
-# These NICs are 375 times slower than the paper's, so all systems get a sixteenth of the default windows.
-small_windows="$durable --bytes 10000 --nic-mbit 40 --warmup 3 --seconds 15"
-small_windows+=' --set picsou.send.window.bytes=2097152 --set picsou.flow.window.bytes=131072'
+# On a shaped network, the JIT compilers stay busy, so a warm-up takes nearly eight times its minimum.
+nic="$durable --bytes 10000 --nic-mbit 40 --seconds 15"
 # With hundreds of busy threads, the optimizing compiler would need minutes. Large entries are mostly copied, and gain little from it.
 sizes="$durable --strategies PICSOU,ATA,OST --bytes 1000000 --warmup 1.5 --seconds 10"
 sizes+=' --java=-XX:+UseParallelGC --java=-XX:NewRatio=1 --java=-XX:+UseTransparentHugePages --java=-XX:TieredStopAtLevel=1'
@@ -86,19 +83,20 @@ define kafka-durable "$plain_kafka --warmup 10 --seconds 20"
 # The brokers' optimizing compilers would keep two CPUs busy for minutes, and thereby determine the latency.
 define kafka-latency "$plain_kafka --load 100 --warmup 4 --seconds 10 --java=-XX:+UseParallelGC --java=-XX:TieredStopAtLevel=1"
 define recovery 'pair recovery -Dpicsou.keys=100000'
-define claim-crash "$small_windows --strategies PICSOU,ATA,LL,OTU --crash"
-define claim-defaults-crash "$nic --strategies PICSOU,ATA,LL,OTU --crash"
-define claim-defaults-ack-inf "$nic --strategies PICSOU,ATA --byzantine ack-inf"
+define claim-no-fault "$nic --warmup 2 --strategies PICSOU,ATA,LL,OTU"
+# Entries pile up until a crash is detected. The warm-up must outlast their delivery, which would inflate the throughput.
+define claim-crash "$nic --warmup 3 --strategies PICSOU,ATA,LL,OTU --crash"
 define claim-regions "$regions --strategies PICSOU,OST,ATA,LL,OTU"
 for behavior in ack-inf ack-zero ack-delay; do
-  define "claim-$behavior" "$small_windows --strategies PICSOU,ATA --byzantine $behavior"
+  define "claim-$behavior" "$nic --warmup 2 --strategies PICSOU,ATA --byzantine $behavior"
 done
 
 directory=/dev/shm
 for replicas in 4 10 19; do
   define "claim-size-$replicas" "$sizes --replicas $replicas"
 done
-define claim-cpu "$durable --strategies PICSOU,ATA --replicas 7 --bytes 1000000 --byzantine ack-inf --warmup 2 --seconds 10"
+# SHA-256 reaches its speed only with the optimizing compiler, which shares the CPUs with all replicas.
+define claim-cpu "$durable --strategies PICSOU,ATA --replicas 7 --bytes 1000000 --byzantine ack-inf --warmup 6 --seconds 20"
 define mirrormaker 'connect --systems PICSOU,PACKED,MIRRORMAKER --bytes 1000 --entries 600000 --warm-up 4 --rounds 3'
 define file-link 'files -Dpicsou.lines=500000 -Dpicsou.seconds=10'
 define copy-age 'pair copyAge -Dpicsou.keys=50000 -Dpicsou.seconds=30'
@@ -136,6 +134,8 @@ done
 
 selected=()
 for wanted in "$@"; do
+  # All claims use the default settings, so these two names are aliases.
+  case "$wanted" in claim-defaults-crash | claim-defaults-ack-inf) wanted=${wanted/-defaults/} ;; esac
   [[ "$wanted" = claims || (-n "$wanted" && -n "${commands[$wanted]:-}") ]] \
     || die "there is no measurement '$wanted'; there are: claims ${names[*]}"
   for name in "${names[@]}"; do

@@ -18,6 +18,7 @@ record ClaimResult(String name, CompareResult result) {
     assertThat(result.problems()).as(name).isEmpty();
     assertThat(result.parameters().timing().rounds()).as(name).isEqualTo(3);
     assertThat(result.parameters().workload().durable()).as(name).isTrue();
+    assertThat(result.parameters().settings()).as(name).isEmpty();
     return new ClaimResult(name, result);
   }
 

@@ -25,6 +25,7 @@ final class ClaimsTable {
   static String of(Path results) throws IOException {
     ClaimsTable table = new ClaimsTable();
     table.sizes(ClaimResult.readSizes(results));
+    table.noFault(ClaimResult.read(results, "no-fault"));
     table.faults(results);
     table.regions(ClaimResult.read(results, "regions"));
     return table.rows.toString();
@@ -46,6 +47,13 @@ final class ClaimsTable {
         shares.stream().allMatch(share -> share < 1));
   }
 
+  private void noFault(ClaimResult result) {
+    lead(
+        "It keeps its lead over ATA if NICs are the limit.",
+        result.replicas() + " replicas, no fault",
+        result);
+  }
+
   private void faults(Path results) throws IOException {
     ClaimResult crash = ClaimResult.read(results, "crash");
     String dead =
@@ -65,11 +73,6 @@ final class ClaimsTable {
         ClaimResult.read(results, "ack-inf"));
     byzantine("", "zero", ClaimResult.read(results, "ack-zero"));
     byzantine("", "delayed", ClaimResult.read(results, "ack-delay"));
-    lead(
-        "It keeps that lead without the smaller windows of the rows above.",
-        dead,
-        ClaimResult.read(results, "defaults-crash"));
-    byzantine("", "too high", ClaimResult.read(results, "defaults-ack-inf"));
     byzantine(
         "It keeps that lead if CPUs are the limit.", "too high", ClaimResult.read(results, "cpu"));
   }
