@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.picsou.cli.Picsou;
+import io.picsou.connect.config.internal.Placement;
 import io.picsou.connect.sink.EtcdSinkTask;
 import io.picsou.it.fixtures.TaskContexts;
 import io.picsou.rsm.etcd.EtcdClient;
@@ -51,7 +52,7 @@ final class Tasks {
     Source(SourceTask task, Map<String, String> settings, Map<String, Object> offset) {
       this.task = task;
       task.initialize(new TaskContexts.Source(offset));
-      task.start(with(settings, "topic", TOPIC));
+      task.start(Placement.embedded(with(settings, "topic", TOPIC)));
     }
 
     /** Polls until the task has returned a matching record, and returns all records so far. */

@@ -2,6 +2,7 @@ package io.picsou.runner;
 
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.SourceHealth;
+import io.picsou.connect.config.internal.Placement;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +58,7 @@ final class SourceWorker extends Worker implements Replay.Source {
       BiConsumer<String, Throwable> onFailure) {
     super(plugin.name(), onFailure);
     this.task = plugin.task();
-    this.taskSettings = plugin.taskSettings();
+    this.taskSettings = Placement.embedded(plugin.taskSettings());
     this.topics = topics;
     this.offsets = offsets;
     this.retries = new RetryBackoff(plugin.name());

@@ -121,7 +121,7 @@ abstract class LogSourceTask extends ReplicaSourceTask {
   abstract Map<String, Object> offset(long last, long bytes);
 
   @Override
-  public final void start(Map<String, String> props) {
+  final void startReplica(Map<String, String> props) {
     replica = ReplicaTasks.replica(props);
     AbstractConfig config = settings.parse(RsmReplicas.resolve(props, replica));
     String rsm = config.getString(RsmSettings.ID);

@@ -72,7 +72,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask {
   }
 
   @Override
-  public void start(Map<String, String> props) {
+  void startReplica(Map<String, String> props) {
     int task = ReplicaTasks.replica(props);
     AbstractConfig config =
         PicsouSourceConnector.SETTINGS.parse(ReplicaTasks.asReplica(props, task));

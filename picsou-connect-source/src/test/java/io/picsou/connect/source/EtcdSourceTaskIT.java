@@ -3,6 +3,7 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.connect.config.internal.Placement;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import java.nio.file.Files;
@@ -54,12 +55,13 @@ class EtcdSourceTaskIT {
     StoredOffsets offsets = new StoredOffsets();
     task.initialize(stored == null ? offsets : offsets.with("a", stored));
     task.start(
-        Map.of(
-            "topic", "log",
-            "rsm.id", "a",
-            "poll.max.records", "2",
-            "etcd.on.compaction", onCompaction,
-            "etcd.endpoints", cluster.endpoint(0)));
+        Placement.embedded(
+            Map.of(
+                "topic", "log",
+                "rsm.id", "a",
+                "poll.max.records", "2",
+                "etcd.on.compaction", onCompaction,
+                "etcd.endpoints", cluster.endpoint(0))));
     List<Map<String, Object>> read = new ArrayList<>();
     try {
       Awaitility.await()
@@ -84,12 +86,13 @@ class EtcdSourceTaskIT {
     EtcdSourceTask task = new EtcdSourceTask();
     task.initialize(new StoredOffsets());
     task.start(
-        Map.of(
-            "topic", "log",
-            "rsm.id", "a",
-            "poll.max.bytes", "1",
-            "etcd.on.compaction", "fail",
-            "etcd.endpoints", cluster.endpoint(0)));
+        Placement.embedded(
+            Map.of(
+                "topic", "log",
+                "rsm.id", "a",
+                "poll.max.bytes", "1",
+                "etcd.on.compaction", "fail",
+                "etcd.endpoints", cluster.endpoint(0))));
     try {
       Awaitility.await().pollInSameThread().until(() -> task.poll() != null);
       assertThat(task.outage()).isEqualTo("2 entries have not arrived yet");

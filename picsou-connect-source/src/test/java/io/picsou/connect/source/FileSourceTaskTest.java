@@ -3,6 +3,7 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.connect.config.internal.Placement;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.file.FileLogAppender;
@@ -13,7 +14,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.errors.ConnectException;
-import org.apache.kafka.connect.runtime.FakeWorkerContext;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -87,7 +87,7 @@ class FileSourceTaskTest {
       StoredOffsets stored, Map<String, String> settings) throws InterruptedException {
     task.stop();
     task = new FileSourceTask();
-    task.initialize(new FakeWorkerContext(settings, stored.offsetStorageReader()));
+    task.initialize(stored);
     task.start(settings);
     return Map.copyOf(task.poll().get(0).sourceOffset());
   }
@@ -125,7 +125,7 @@ class FileSourceTaskTest {
     settings.put("file.path", path.toString());
     settings.put("poll.max.records", Integer.toString(maxRecords));
     task.initialize(stored);
-    task.start(settings);
+    task.start(Placement.embedded(settings));
   }
 
   private static Object sequence(SourceRecord record) {

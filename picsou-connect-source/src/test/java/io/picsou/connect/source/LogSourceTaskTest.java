@@ -3,6 +3,7 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.connect.config.internal.Placement;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
@@ -16,7 +17,6 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.header.Header;
-import org.apache.kafka.connect.runtime.FakeWorkerContext;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 
@@ -110,7 +110,7 @@ class LogSourceTaskTest {
 
   private LogSourceTask afterAPoll() throws InterruptedException {
     LogSourceTask task = new Fake();
-    task.initialize(new FakeWorkerContext(Map.of(), new StoredOffsets().offsetStorageReader()));
+    task.initialize(new StoredOffsets());
     task.start(
         Map.of(
             "name",
@@ -147,7 +147,7 @@ class LogSourceTaskTest {
   private LogSourceTask started() {
     LogSourceTask task = new Fake();
     task.initialize(new StoredOffsets());
-    task.start(Map.of("topic", "log", "rsm.id", "a", "file.path", "unused"));
+    task.start(Placement.embedded(Map.of("topic", "log", "rsm.id", "a", "file.path", "unused")));
     return task;
   }
 

@@ -3,6 +3,7 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.connect.config.internal.Placement;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.entry.Frame;
@@ -307,7 +308,7 @@ class PicsouSourceTaskTest {
     Map<String, String> settings = new HashMap<>(SETTINGS);
     settings.putAll(extra);
     task.initialize(stored);
-    task.start(settings);
+    task.start(Placement.embedded(settings));
   }
 
   private static Object header(SourceRecord record, String name) {

@@ -3,6 +3,7 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.connect.config.internal.Placement;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
@@ -19,7 +20,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.config.ConfigValue;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
-import org.apache.kafka.connect.runtime.FakeWorkerContext;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -72,7 +72,7 @@ class RsmSourceTaskTest {
 
   private List<SourceRecord> poll(StoredOffsets stored, String... more) throws Exception {
     task.initialize(stored);
-    task.start(settings(more));
+    task.start(Placement.embedded(settings(more)));
     return task.poll();
   }
 
@@ -141,7 +141,7 @@ class RsmSourceTaskTest {
   @Test
   void retriesOpeningTheReader() throws Exception {
     task.initialize(new StoredOffsets());
-    task.start(settings("reader.class", Starting.class.getName()));
+    task.start(Placement.embedded(settings("reader.class", Starting.class.getName())));
 
     assertThatThrownBy(task::poll).isInstanceOf(RetriableException.class);
     assertThat(task.poll()).hasSize(1);
@@ -153,7 +153,7 @@ class RsmSourceTaskTest {
     connector.start(settings("rsm.replicas", "4", "tasks.max", "6", "reader.word", "m{replica}"));
     assertThat(connector.taskConfigs(6)).hasSize(4);
     task.initialize(new StoredOffsets().with("a/2", Map.of("seq", 7L)));
-    task.start(connector.taskConfigs(6).get(2));
+    task.start(Placement.embedded(connector.taskConfigs(6).get(2)));
 
     SourceRecord record = task.poll().get(0);
 
@@ -219,7 +219,7 @@ class RsmSourceTaskTest {
   @Test
   @Timeout(30)
   void aBlockedReadDoesNotHoldBackEarlierEntries() throws Exception {
-    task.initialize(new FakeWorkerContext(Map.of(), new StoredOffsets()));
+    task.initialize(new StoredOffsets());
     task.start(settings("name", "blocked", "reader.class", Blocking.class.getName()));
 
     for (long sequence = 1; sequence <= 3; sequence++) {

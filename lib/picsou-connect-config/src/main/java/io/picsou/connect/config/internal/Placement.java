@@ -15,14 +15,14 @@ public final class Placement {
 
   private Placement() {}
 
-  /** Returns the settings for a sink task that runs without Connect. */
+  /** Returns the settings for a task that runs without Connect. */
   public static Map<String, String> embedded(Map<String, String> settings) {
     Map<String, String> own = new HashMap<>(settings);
     own.put(EMBEDDED, "true");
     return own;
   }
 
-  /** Returns whether these are the settings of a sink task that runs without Connect. */
+  /** Returns whether these are the settings of a task that runs without Connect. */
   public static boolean isEmbedded(Map<String, String> settings) {
     return settings.containsKey(EMBEDDED);
   }
