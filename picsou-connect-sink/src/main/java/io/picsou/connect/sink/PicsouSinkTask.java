@@ -17,11 +17,11 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.internal.AckQuorum;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.core.vouch.LogFingerprint;
-import io.picsou.rsm.etcd.internal.records.LinkId;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.internal.metrics.MetricRegistration;
 import io.picsou.transport.internal.metrics.PositionMetrics;
 import io.picsou.transport.internal.metrics.WorkerMetrics;
+import io.picsou.transport.internal.settings.GeneratedLinkId;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Map;
@@ -377,7 +377,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
 
   @Override
   boolean belongsToPair() {
-    return LinkId.ofTag(link.link().id()).isManaged();
+    return GeneratedLinkId.isManaged(link.link().id());
   }
 
   private ConnectException endpointFailure(Throwable cause) {

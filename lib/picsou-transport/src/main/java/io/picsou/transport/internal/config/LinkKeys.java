@@ -150,7 +150,12 @@ public final class LinkKeys {
     private static void defineLink(ConfigDef def) {
       Setting.fixed(def, LINK_ID, Type.STRING, ConfigDef.NO_DEFAULT_VALUE)
           .valid(new ConfigDef.NonEmptyString())
-          .documentedAs("Name of the link." + BOTH_ENDS);
+          .documentedAs(
+              "Name of the link."
+                  + BOTH_ENDS
+                  + " Avoid the form a-to-b-20260131-235959-3fa2c1-r812, which marks the links"
+                  + " of picsou connect. If a topic lacks entries, their senders wait for that"
+                  + " command to repair the link, whereas other senders eventually fail.");
       Setting.fixed(def, REPLICA_ID, Type.INT, null)
           .valid(optional(atLeast(0)))
           .documentedAs(
@@ -368,9 +373,10 @@ public final class LinkKeys {
       Setting.inPlace(def, MAX_MESSAGE, Type.INT, defaults.maxMessageBytes())
           .valid(atLeast(ConnectionOptions.MIN_MESSAGE_BYTES))
           .documentedAs(
-              "Largest batch that an endpoint accepts, after decompression. Raise it if a peer's "
+              "Largest batch that an endpoint accepts, after decompression. Even the minimum"
+                  + " fits the largest entry and any "
                   + BATCH_BYTES
-                  + " is larger.");
+                  + ", so you need not change it.");
       Setting.inPlace(def, COMPRESSION, Type.STRING, ZSTD)
           .valid(ConfigDef.CaseInsensitiveValidString.in(ZSTD, "none"))
           .documentedAs(

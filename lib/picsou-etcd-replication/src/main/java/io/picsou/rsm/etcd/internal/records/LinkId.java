@@ -2,8 +2,7 @@ package io.picsou.rsm.etcd.internal.records;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.picsou.transport.internal.settings.GeneratedLinkId;
 
 /**
  * The ID of a link of {@code picsou connect}. Each link numbers its entries from 1, so a checkpoint
@@ -20,9 +19,6 @@ public record LinkId(String text, long baseRevision) {
   public static final LinkId UNKNOWN = new LinkId("", 0);
 
   private static final String VERSION = "v1 ";
-  private static final Pattern TAG =
-      Pattern.compile(
-          "(?<id>.+-to-.+-\\d{8}-\\d{6}-[0-9a-f]{6}(-r(?<base>\\d{1,18}))?)(-\\d{1,9})?(-received)?");
 
   public LinkId(String text) {
     this(text, baseRevisionIn(text));
@@ -30,8 +26,7 @@ public record LinkId(String text, long baseRevision) {
 
   /** Returns the link that a sink's {@code topic.link.id} or topic is named after, if any. */
   public static LinkId ofTag(String tag) {
-    Matcher form = TAG.matcher(tag.strip());
-    return form.matches() ? new LinkId(form.group("id")) : UNKNOWN;
+    return GeneratedLinkId.parse(tag.strip()).map(id -> new LinkId(id.text())).orElse(UNKNOWN);
   }
 
   /**
@@ -71,8 +66,7 @@ public record LinkId(String text, long baseRevision) {
 
   /** Returns the base revision in the ID, or 0 if it has none. */
   private static long baseRevisionIn(String text) {
-    Matcher form = TAG.matcher(text);
-    return form.matches() && form.group("base") != null ? Long.parseLong(form.group("base")) : 0;
+    return GeneratedLinkId.parse(text).map(GeneratedLinkId::baseRevision).orElse(0L);
   }
 
   public boolean isKnown() {
