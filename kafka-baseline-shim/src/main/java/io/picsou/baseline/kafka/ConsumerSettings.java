@@ -125,12 +125,20 @@ public final class ConsumerSettings {
   Map<String, Object> client() {
     Map<String, Object> defaults =
         Map.of(
-            ConsumerConfig.FETCH_MIN_BYTES_CONFIG, 1,
-            ConsumerConfig.MAX_POLL_RECORDS_CONFIG, 10_000,
-            ConsumerConfig.SEND_BUFFER_CONFIG, -1,
-            ConsumerConfig.RECEIVE_BUFFER_CONFIG, -1,
+            // A broker would create a deleted topic again, with its default number of partitions.
+            ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG,
+            false,
+            ConsumerConfig.FETCH_MIN_BYTES_CONFIG,
+            1,
+            ConsumerConfig.MAX_POLL_RECORDS_CONFIG,
+            10_000,
+            ConsumerConfig.SEND_BUFFER_CONFIG,
+            -1,
+            ConsumerConfig.RECEIVE_BUFFER_CONFIG,
+            -1,
             // The shim verifies each entry's own end-to-end checksum instead.
-            ConsumerConfig.CHECK_CRCS_CONFIG, false);
+            ConsumerConfig.CHECK_CRCS_CONFIG,
+            false);
     Map<String, Object> required = required(common);
     required.put(ConsumerConfig.MAX_PARTITION_FETCH_BYTES_CONFIG, config.getInt(FETCH_BYTES));
     required.put(ConsumerConfig.GROUP_ID_CONFIG, hasGroup() ? config.getString(GROUP) : null);
@@ -139,7 +147,8 @@ public final class ConsumerSettings {
 
   /** Returns the configuration of the consumer with which a producer shim reads its last record. */
   static Map<String, Object> lookupClient(CommonSettings common) {
-    return common.client(Map.of(), required(common));
+    return common.client(
+        Map.of(ConsumerConfig.ALLOW_AUTO_CREATE_TOPICS_CONFIG, false), required(common));
   }
 
   private static Map<String, Object> required(CommonSettings common) {

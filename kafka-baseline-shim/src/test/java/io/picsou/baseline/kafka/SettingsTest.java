@@ -26,6 +26,19 @@ class SettingsTest {
   }
 
   @Test
+  void consumersCreateNoTopicsUnlessTheUserAllowsIt() {
+    String key = "allow.auto.create.topics";
+    Map<String, String> settings = with();
+    settings.remove("replica");
+    ConsumerSettings defaults = ConsumerSettings.of(settings);
+    assertThat(defaults.client()).containsEntry(key, false);
+    assertThat(ConsumerSettings.lookupClient(defaults.common())).containsEntry(key, false);
+
+    settings.put("kafka." + key, "true");
+    assertThat(ConsumerSettings.of(settings).client()).containsEntry(key, "true");
+  }
+
+  @Test
   void requiredClientSettingsCannotBeOverridden() {
     assertThatThrownBy(() -> ProducerSettings.of(with("kafka.acks", "1")))
         .isInstanceOf(ConfigException.class)
