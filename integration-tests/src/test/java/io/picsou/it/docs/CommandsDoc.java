@@ -41,7 +41,7 @@ final class CommandsDoc {
       | Environment variable | Meaning |
       | --- | --- |
       | `JAVA_HOME` | The Java installation to use, instead of `java` on `PATH`. |
-      | `PICSOU_OPTS` | Options for the JVM. They replace the default, which is a heap of 1 GB and the parallel collector. |
+      | `PICSOU_OPTS` | Options for the JVM. They replace the default, which is a heap of 1 GB and the parallel collector. A collector in `JAVA_TOOL_OPTIONS` or `JDK_JAVA_OPTIONS` replaces the default one too. |
       | `PICSOU_CLASS_PATH` | The jars of [your own](../own-state-machine.md) connectors, readers and appliers, separated by colons. |
 
       """;

@@ -18,6 +18,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * The launcher script, in a copy of the project that is built already and has spaces in its path.
@@ -109,6 +111,29 @@ class LauncherIT {
             .orElseThrow()
             .run(System.out, System.err, "cf", jar.toString(), "-C", classes.toString(), ".");
     assertThat(exitCode).isZero();
+  }
+
+  @Test
+  void theErrorOfAJavaThatDoesNotStartIsPrinted() throws Exception {
+    Result result =
+        launch(
+            root.resolve("picsou"), Map.of("JAVA_TOOL_OPTIONS", "-XX:+NoSuchOption"), "--version");
+    assertThat(result.exitCode()).isEqualTo(1);
+    assertThat(result.output()).contains("java does not start", "NoSuchOption");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS"})
+  void aCollectorInTheEnvironmentReplacesTheDefault(String variable) throws Exception {
+    Map<String, String> environment = new HashMap<>(fakeJava("17"));
+    environment.put(variable, "-Xss1m -XX:+UseG1GC");
+    assertThat(launch(root.resolve("picsou"), environment, "--version").output())
+        .contains("-Xmx1g")
+        .doesNotContain("UseParallelGC");
+
+    environment.put(variable, "-XX:+UseGCOverheadLimit");
+    assertThat(launch(root.resolve("picsou"), environment, "--version").output())
+        .contains("UseParallelGC");
   }
 
   @Test
