@@ -5,14 +5,10 @@
 # and SHA256SUMS. A DIRECTORY that is given must not exist yet.
 set -euo pipefail
 unset CDPATH
-dist="${1:+$(realpath -m "$1")}"
+dist=${1:-}
+[[ -z "$dist" || "$dist" == /* ]] || dist=$PWD/$dist
 cd "$(dirname "$0")/.."
 . scripts/lib.sh
-
-# property NAME prints a property of the root POM.
-property() {
-  sed -n "s|^ *<$1>\(.*\)</$1>\$|\1|p" pom.xml
-}
 
 # collect_sbom MODULE NAME
 collect_sbom() {
@@ -23,14 +19,19 @@ collect_sbom() {
   fi
 }
 
-# pack DIRECTORY ARCHIVE packs the same files into the same bytes, whatever the order, times, owners and umask on this machine.
+# pack DIRECTORY ARCHIVE. GNU tar packs the same files into the same bytes, whatever their order, times, owners and umask.
 pack() {
-  "$tar" -C "$dist" -c --format=gnu --sort=name --mtime="$(property project.build.outputTimestamp)" \
-    --owner=0 --group=0 --numeric-owner --mode='a=rX,u+w,a-s' "$1" | gzip -n >"$dist/$2.tar.gz"
+  if [[ "$("$tar" --version)" == *GNU* ]]; then
+    "$tar" -C "$dist" -c --format=gnu --sort=name --mtime="$(property project.build.outputTimestamp)" \
+      --owner=0 --group=0 --numeric-owner --mode='a=rX,u+w,a-s' "$1" | gzip -n >"$dist/$2.tar.gz"
+  else
+    say "$2.tar.gz is not reproducible; for a release, install GNU tar as tar or gtar"
+    # The variable keeps macOS from adding files named ._*.
+    COPYFILE_DISABLE=1 "$tar" -czf "$dist/$2.tar.gz" -C "$dist" "$1"
+  fi
 }
 
 tar=$(command -v gtar || echo tar)
-[[ "$("$tar" --version)" == *GNU* ]] || die "a reproducible archive needs GNU tar; install it as tar or gtar"
 class_path=tools/picsou-cli/target/class-path
 [ -f "$class_path" ] || die "there is no build; run make dist"
 version=$(property revision)
@@ -58,5 +59,5 @@ scripts/maven-repository.sh "$dist/maven-repository" "$version"
 pack maven-repository "maven-repository-$version"
 pack "$name" "$name"
 rm -r "${dist:?}/$name"
-(cd "$dist" && export LC_ALL=C && sha256sum -- *.* >SHA256SUMS)
+(cd "$dist" && export LC_ALL=C && checksum 256 -- *.* >SHA256SUMS)
 ls -lh "$dist"

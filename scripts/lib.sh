@@ -25,6 +25,20 @@ die() {
   exit 1
 }
 
+# property NAME prints a property of the root POM.
+property() {
+  sed -n "s|^ *<$1>\(.*\)</$1>\$|\1|p" pom.xml
+}
+
+# checksum ALGORITHM [FILE...] prints SHA checksums, where ALGORITHM is 1 or 256. Older releases of macOS have only shasum.
+checksum() {
+  if command -v "sha$1sum" >/dev/null; then
+    "sha$1sum" "${@:2}"
+  else
+    shasum -a "$@"
+  fi
+}
+
 # missing SEARCH_PATH PROGRAM... prints the programs that are not in the search path, on one line.
 missing() {
   local search_path=$1 program absent=

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# maven-repository.sh DIRECTORY VERSION copies a finished build into a Maven repository: the libraries, the connectors,
-# picsou-testcontainers and the BOM. Sources and Javadoc are included if the build had the profile "release".
+# maven-repository.sh DIRECTORY VERSION copies a finished build into a Maven repository: the libraries, the connectors and
+# their plugin archives, picsou-testcontainers and the BOM. Sources and Javadoc are included if the build had the profile "release".
 # Unlike mvn deploy, it writes no timestamps, so a release stays reproducible.
 set -euo pipefail
 unset CDPATH
-repository="$(realpath -m "${1:?usage: maven-repository.sh DIRECTORY VERSION}")"
+repository=${1:?usage: maven-repository.sh DIRECTORY VERSION}
+[[ "$repository" == /* ]] || repository=$PWD/$repository
 version=${2:?name the version of the build}
 cd "$(dirname "$0")/.."
 . scripts/lib.sh
@@ -14,10 +15,10 @@ publish() {
   local directory=$repository/io/picsou/$2/$version file
   [ -f "$1/target/$2-$version.pom" ] || die "$2 is not built; run make dist"
   mkdir -p "$directory"
-  for file in "$2-$version"{.pom,.jar,-sources.jar,-javadoc.jar}; do
+  for file in "$2-$version"{.pom,.jar,-sources.jar,-javadoc.jar,-plugin.zip}; do
     [ -f "$1/target/$file" ] || continue
     cp "$1/target/$file" "$directory/"
-    sha1sum <"$directory/$file" | cut -d ' ' -f 1 >"$directory/$file.sha1"
+    checksum 1 <"$directory/$file" | cut -d ' ' -f 1 >"$directory/$file.sha1"
   done
 }
 

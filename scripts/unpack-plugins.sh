@@ -9,11 +9,8 @@ plugins=build/plugins
 rm -rf "$plugins"
 mkdir -p "$plugins"
 for module in picsou-connect-source picsou-connect-sink; do
-  # The newest: a change of version leaves older ones in target/.
-  archive="$(find "$module/target" -maxdepth 1 -name "$module-*-plugin.zip" -printf '%T@ %p\n' 2>/dev/null |
-    sort -n | tail -n 1 | cut -d' ' -f2-)"
-  [ -n "$archive" ] || die "no plugin archive in $module/target; run 'make build' first"
-  archive="$PWD/$archive"
+  archive=$PWD/$module/target/$module-$(property revision)-plugin.zip
+  [ -f "$archive" ] || die "no plugin archive in $module/target; run 'make build' first"
   (cd "$plugins" && jar xf "$archive")
 done
 

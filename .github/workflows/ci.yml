@@ -52,3 +52,19 @@ jobs:
             integration-tests/target/it/**/*.log
             integration-tests/target/it/**/output
           retention-days: 7
+
+  # The scripts must work with Bash 3.2 and the BSD tools.
+  macos:
+    runs-on: macos-15
+    timeout-minutes: 30
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v5
+        with:
+          distribution: temurin
+          java-version: "17"
+          cache: maven
+      - run: make dist
+      - run: tar -xzf build/dist/picsou-*.tar.gz -C build && build/picsou-*/picsou --version

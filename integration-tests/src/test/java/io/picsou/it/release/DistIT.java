@@ -123,6 +123,16 @@ class DistIT {
     assertThat(bom).content().contains(artifacts).doesNotContain("<parent>", "${", "junit");
   }
 
+  @ParameterizedTest
+  @CsvSource({"picsou-connect-source", "picsou-connect-sink"})
+  void theMavenRepositoryHasThePluginArchive(String plugin) throws IOException {
+    Path dist = ROOT.resolve("build/dist");
+    Path version = TestFiles.only(dist.resolve("maven-repository/io/picsou/" + plugin), "*");
+
+    assertThat(TestFiles.only(version, "*-plugin.zip"))
+        .hasSameBinaryContentAs(TestFiles.only(dist, plugin + "-*-plugin.zip"));
+  }
+
   @Test
   void theSameBuildGivesTheSameChecksums() throws Exception {
     String script = ROOT.resolve("scripts/dist.sh").toString();
