@@ -58,6 +58,7 @@
     <!-- Each version is declared here, and only here. The first is Picsou's own. -->
     <revision>1.6.0</revision>
     <grpc.version>1.86.0</grpc.version>
+    <!-- Users' readers and appliers share this library, and version 4 is not binary compatible with it. -->
     <protobuf.version>3.25.9</protobuf.version>
     <netty.version>4.2.22.Final</netty.version>
     <zstd.version>1.6.0-3</zstd.version>

@@ -118,6 +118,19 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
+
+      <!-- The codecs of Kafka's client, as the command ships them. Older clients use org.lz4:lz4-java, which is left alone
+           because Gradle cannot resolve its relocation to this group. -->
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial.snappy</groupId>
+        <artifactId>snappy-java</artifactId>
+        <version>${snappy.version}</version>
+      </dependency>
     </dependencies>
   </dependencyManagement>
 

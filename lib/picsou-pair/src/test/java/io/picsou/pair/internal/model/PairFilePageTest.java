@@ -68,6 +68,22 @@ class PairFilePageTest {
   }
 
   @Test
+  void theDocumentedAllowlistAdmitsEveryOverride() throws IOException {
+    List<String> settings = new ArrayList<>();
+    for (ConnectorRole role : ConnectorRole.values()) {
+      settings.addAll(LINK.settings(role).keySet());
+      settings.addAll(Tuning.all(LINK, role).keySet());
+    }
+    String page = Files.readString(PAGE.resolveSibling("../connect-clusters.md"));
+    String allowlist = page.replaceFirst("(?s).*override\\.allowlist=(.*?)```.*", "$1");
+
+    assertThat(settings)
+        .filteredOn(key -> key.contains(".override."))
+        .map(key -> key.replaceFirst(".*\\.override\\.", ""))
+        .hasSameElementsAs(List.of(allowlist.split("[,\\\\\\s]+")));
+  }
+
+  @Test
   void theSettingsOfSidesAndOfTheCommandAreListed() throws IOException, IllegalAccessException {
     Set<String> settings = connectorSettings();
     settings.removeIf(key -> !isAllowed(key) || isAllowedWithoutSide(key));
