@@ -24,8 +24,8 @@ import org.junit.jupiter.api.Assumptions;
  * history once, and then kept in the user's cache. {@code -Dpicsou.previous=FOLDER} names a built
  * checkout to use instead.
  *
- * @param directory holds the two plugin archives, the Testcontainers library, and the jars of the
- *     command in {@code lib}
+ * @param directory holds the two plugin archives, the Testcontainers library, the benchmarks, and
+ *     the jars of the command in {@code lib}
  */
 record PreviousRelease(Path directory) {
   /** Release 1.6.0. */
@@ -36,6 +36,10 @@ record PreviousRelease(Path directory) {
       List.of("picsou-connect-source", "picsou-connect-sink");
   private static final String COMMAND = "tools/picsou-cli";
   private static final String TESTCONTAINERS = "tools/picsou-testcontainers";
+  private static final String BENCH = "tools/picsou-bench";
+
+  /** Increment this when {@link #collect} copies other files, so that caches are filled again. */
+  private static final int LAYOUT = 2;
 
   /** A first build also downloads its dependencies. */
   private static final Duration BUILD_TIMEOUT = Duration.ofMinutes(15);
@@ -50,7 +54,7 @@ record PreviousRelease(Path directory) {
     if (checkout != null) {
       return new PreviousRelease(collect(Path.of(checkout), work.resolve("previous")));
     }
-    Path cached = cache().resolve("releases").resolve(COMMIT);
+    Path cached = cache().resolve("releases").resolve(COMMIT + "-" + LAYOUT);
     Path releases = Files.createDirectories(cached.getParent());
     try (FileChannel lock =
         FileChannel.open(
@@ -109,7 +113,11 @@ record PreviousRelease(Path directory) {
     TestFiles.unpack(archive, sources);
     List<String> maven = new ArrayList<>(List.of("mvn", "-B", "-ntp", "package"));
     maven.addAll(
-        List.of("-DskipTests", "--also-make", "--projects", COMMAND + "," + TESTCONTAINERS));
+        List.of(
+            "-DskipTests",
+            "--also-make",
+            "--projects",
+            String.join(",", COMMAND, TESTCONTAINERS, BENCH)));
     mustRun(sources, log, maven);
     return sources;
   }
@@ -121,9 +129,10 @@ record PreviousRelease(Path directory) {
       Path archive = TestFiles.only(checkout.resolve(plugin).resolve("target"), "*-plugin.zip");
       Files.copy(archive, release.resolve(plugin + ".zip"));
     }
-    Files.copy(
-        TestFiles.only(checkout.resolve(TESTCONTAINERS).resolve("target"), "*[0-9].jar"),
-        release.resolve("picsou-testcontainers.jar"));
+    for (String module : List.of(TESTCONTAINERS, BENCH)) {
+      Path jar = TestFiles.only(checkout.resolve(module).resolve("target"), "*[0-9].jar");
+      Files.copy(jar, release.resolve(Path.of(module).getFileName() + ".jar"));
+    }
     Path command = checkout.resolve(COMMAND);
     Files.copy(
         TestFiles.only(command.resolve("target"), "*[0-9].jar"), lib.resolve("picsou-cli.jar"));
