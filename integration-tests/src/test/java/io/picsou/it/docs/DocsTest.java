@@ -303,20 +303,27 @@ class DocsTest {
   }
 
   @Test
+  void everyEtcdSourceInTheExamplesFailsAtARestore() throws IOException {
+    List<Path> sources = new ArrayList<>();
+    for (Path file : files(".*\\.(json|ya?ml|properties)")) {
+      if (file.startsWith(ROOT.resolve("examples"))
+          && Files.readString(file).contains("EtcdSource")) {
+        sources.add(file);
+      }
+    }
+
+    assertThat(sources)
+        .isNotEmpty()
+        .allSatisfy(
+            file -> assertThat(file).content().containsPattern("etcd\\.on\\.restore\\W+fail"));
+  }
+
+  @Test
   void noExampleLetsARestoredPrimaryOverwriteItsStandby() throws IOException {
     List<String> unsafe = new ArrayList<>();
     for (MarkdownPage page : pages()) {
-      String text = Files.readString(page.file());
-      CURL_BODY
-          .matcher(text)
-          .results()
-          .map(match -> match.group(1))
-          .filter(
-              body ->
-                  body.contains(".EtcdSourceConnector")
-                      && !body.contains("\"etcd.on.restore\": \"fail\""))
-          .forEach(body -> unsafe.add(name(page) + ": " + body));
-      text.replace("\\\n", " ")
+      Files.readString(page.file())
+          .replace("\\\n", " ")
           .lines()
           .filter(line -> line.matches("\\s*(\\./)?picsou mirror .*:2379.*"))
           .filter(line -> !line.matches(".*--(until-synced|check|dry-run).*"))
