@@ -1,8 +1,11 @@
 # Targets for people and for continuous integration. `make test` is for every change, `make test-all` for releases.
 .NOTPARALLEL:
-.PHONY: test test-ci test-production test-all test-etcd soak life-cycle check build dist format docs charts api install install-all images up down compose-check clean
+.PHONY: help test test-ci test-production test-all test-etcd soak life-cycle check build dist format docs charts api install install-all images up down compose-check clean
 
 MVN := mvn -B -ntp
+
+help:                    ## this list of targets
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-16s %s\n", $$1, $$2 }' Makefile
 
 test: install            ## unit tests, and the main paths with real etcd, Kafka and Connect; needs no root
 	scripts/run-tests.sh test
@@ -23,8 +26,11 @@ test-ci: install         ## the slow tests that CI runs: failover, Testcontainer
 test-production:         ## the installation guide, with all servers of two secured sites
 	MODULES=system scripts/run-tests.sh test-production -Dgroups=newer-etcd -Dit.test=ProductionSetupIT $(NEWER_ETCD)
 
-test-all: install-all    ## the checks and all tests with fixed seeds, or some PARTS of them; needs root
-	scripts/with-containers.sh scripts/test-all.sh $(SLOW) $(SIZES) $(if $(SEED),$(call seeds,$(SEED)))
+# The parts check and protocol need neither root nor containers.
+SERVER_PARTS := $(filter-out check protocol,$(or $(PARTS),all))
+
+test-all: $(if $(SERVER_PARTS),install-all) ## the checks and all tests with fixed seeds, or PARTS such as protocol, etcd, connect or bench; needs root
+	$(if $(SERVER_PARTS),scripts/with-containers.sh) scripts/test-all.sh $(SLOW) $(if $(SEED),$(SIZES) $(call seeds,$(SEED)))
 
 test-etcd:               ## the fast tests and those for a newer etcd, with the RELEASE of etcd, such as 3.7.0
 	etcd=$$(scripts/install-etcd-release.sh $(RELEASE)) && \
@@ -91,5 +97,5 @@ down:                    ## stops them and removes their data
 compose-check: build     ## up, an entry from A to B, down
 	scripts/with-containers.sh scripts/compose.sh check
 
-clean:
+clean:                   ## removes Maven's output
 	$(MVN) -q clean

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# run-tests.sh NAME MAVEN_OPTION... runs `mvn verify`, and prints one line for each test class, the failures and a total.
+# run-tests.sh NAME MAVEN_OPTION... runs `mvn verify`, and prints one line for each test class, the failures, the slowest classes and a total.
 # Maven's whole output goes to target/NAME.log. JOBS=1 runs one test class at a time.
 # MODULES selects among "libraries" (with the plugins and the simulator), "tools" and "system" (integration-tests).
 #
@@ -44,6 +44,10 @@ touch "$started"
 say "Maven's output goes to $log, and that of each test class to MODULE/target/*-reports"
 status=0
 mvn verify "${options[@]}" 2>&1 | tee "$log" | show_progress || status=$?
+
+echo "The slowest classes:"
+sed -n 's/.*Tests run: .*Time elapsed: \([0-9.,]*\) s.* in \(.*\)/\1 \2/p' "$log" | tr -d , | LC_ALL=C sort -rn |
+  awk 'NR <= 20 { printf "%6d s  %s\n", $1, $2 }'
 
 while IFS=: read -r report element; do
   class=${report%.xml}

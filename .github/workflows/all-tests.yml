@@ -20,10 +20,14 @@ jobs:
       fail-fast: false
       matrix:
         target:
-          - test-all PARTS=modules
-          - test-all PARTS=system
-          - test-all PARTS=newer-etcd
-          - test-all PARTS='check alone compose'
+          - test-all PARTS=protocol
+          - test-all PARTS=etcd
+          - test-all PARTS=connect
+          - test-all PARTS=pair
+          - test-all PARTS=life-cycle
+          - test-all PARTS=release
+          - test-all PARTS=bench
+          - test-all PARTS='check compose'
           - test-etcd RELEASE=3.6.17
           - test-etcd RELEASE=3.7.0
           - soak
