@@ -41,7 +41,7 @@ class SlowConnectionIT {
   @Test
   void aLargeEntryIsReportedAsArrivingAndOnlyADeadConnectionIsClosed() throws Exception {
     try (Relay relay = new Relay(first -> port);
-        ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options, observedCore());
+        ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options, observedCore(link, 0));
         SenderEndpoint sender =
             SenderEndpoint.open(Loopback.via(link, relay.port()), 0, options, new FakeSender())) {
       await().until(receiver::hasMetSender);
@@ -60,8 +60,29 @@ class SlowConnectionIT {
     }
   }
 
-  private ReceiverProtocol observedCore() {
-    ReceiverProtocol core = options.strategy().receiver(link, 0, options.link(), 0);
+  /** Two receivers share one connection, so one of them reads from a connection that it dialed. */
+  @Test
+  void aLargeForwardIsReportedAsArrivingAtBothEndsOfAConnection() throws Exception {
+    Link two = Loopback.link("two", 1, 2);
+    try (ReceiverEndpoint first = ReceiverEndpoint.open(two, 0, options, observedCore(two, 0));
+        ReceiverEndpoint second = ReceiverEndpoint.open(two, 1, options, observedCore(two, 1));
+        SenderEndpoint sender = SenderEndpoint.open(two, 0, options, 0)) {
+      await().until(() -> first.network().connections() + second.network().connections() == 4);
+      Loopback.awaitConnected(sender, 2);
+
+      // An entry exceeds the flow control window, so it cannot arrive in one read.
+      for (int sequence = 1; sequence <= 6; sequence++) {
+        assertThat(sender.offer(Loopback.run(sequence, sequence, 2_000_000), Loopback.WAIT))
+            .isTrue();
+      }
+
+      await()
+          .untilAsserted(() -> assertThat(arriving).contains(Peer.receiver(0), Peer.receiver(1)));
+    }
+  }
+
+  private ReceiverProtocol observedCore(Link link, int replica) {
+    ReceiverProtocol core = options.strategy().receiver(link, replica, options.link(), 0);
     return (ReceiverProtocol)
         Proxy.newProxyInstance(
             getClass().getClassLoader(),

@@ -1,5 +1,6 @@
 package io.picsou.core.gc;
 
+import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.LinkOptions;
 import java.util.List;
@@ -76,6 +77,13 @@ public final class SentLog {
   /** Returns the size of the runs that are not QUACKed. */
   public long unquackedBytes() {
     return unquackedBytes;
+  }
+
+  /** Returns the average size of the entries that are held, or of all earlier ones if none is. */
+  public long entryBytes() {
+    return runs.isEmpty()
+        ? Math.max(EntryCodec.OVERHEAD_BYTES, offeredBytes / Math.max(1, offered - beganAfter))
+        : (unquackedBytes + retainedBytes) / (offered + 1 - first());
   }
 
   public long offered() {

@@ -141,6 +141,9 @@ public final class Dispatcher {
       sender.oldest = null;
       sender.missingBytes = 0;
       sender.active = feedback.isActive(sender.id, nowNanos);
+      if (sender.active) {
+        sender.activeAtNanos = nowNanos;
+      }
       sender.paused = paused && (sender.paused || sender.active);
       // An avoided sender keeps sending its stripes, so one that no receiver hears is still down.
       if (sender.avoided && !sender.backoff.isRunning(nowNanos) && sender.active) {
@@ -166,9 +169,23 @@ public final class Dispatcher {
   private void credit(AssignedRun run, long nowNanos) {
     if (!run.credited) {
       run.credited = true;
+      run.owner.avoided |= wasTakenOver(run, nowNanos);
       deadlines.credit(run, nowNanos);
     }
     run.sinceNanos = nowNanos;
+  }
+
+  /**
+   * Returns whether a run has arrived although no receiver has heard its owner, so another sender
+   * has found that one dead. In a small window, this sender may never see an overdue run itself.
+   */
+  private boolean wasTakenOver(AssignedRun run, long nowNanos) {
+    return feedback.isForwardingLimited()
+        && run.owner != self
+        && run.ownerKnows
+        && run.due
+        && run.owner.activeAtNanos < run.sinceNanos - 2 * feedback.forwardingNanos()
+        && !feedback.isActive(run.owner.id, nowNanos);
   }
 
   private void reassignOverdueRuns(long nowNanos) {
@@ -195,12 +212,18 @@ public final class Dispatcher {
       }
       // An active owner may be busy with older runs that it has inherited since.
       run.due = owner.active ? run.last < own && run.first <= median : run.last < own || run.due;
-      if (owner.paused || !run.due || !readable || !feedback.isVisible(run.first)) {
+      if (owner.paused
+          || !run.due
+          || !readable
+          || !feedback.isReadable(run.first)
+          || !feedback.isVisible(run.first)) {
         run.sinceNanos = nowNanos;
         continue;
       }
       queuedBytes[owner.id] += run.bytes;
-      long deadline = deadlines.deadlineOf(run, queuedBytes[owner.id], timeoutNanos);
+      long deadline =
+          deadlines.deadlineOf(run, queuedBytes[owner.id], timeoutNanos)
+              + (owner.active ? feedback.forwardingNanos() : 0);
       if (nowNanos - deadline > 0 && feedback.isLost(run.first, run.last, deadline)) {
         if (run.ownerKnows) {
           owner.backoff.start(nowNanos);

@@ -9,6 +9,9 @@ final class SenderState {
   /** Whether any receiver reported its data at the last check. */
   boolean active;
 
+  /** When it was last active. */
+  long activeAtNanos = Long.MIN_VALUE;
+
   /**
    * Whether it is assumed to pause for slow receivers, because it has been active during this
    * sender's current pause. Otherwise it may be down, and repeated pauses must not keep restarting

@@ -3,8 +3,8 @@ package io.picsou.core.pace;
 /**
  * A timeout that doubles whenever it triggers a spurious repair, and halves after a long time
  * without one. Machines or networks with long pauses therefore soon stop causing needless work,
- * while losses are still repaired quickly elsewhere. Examples are the minimum reordering window and
- * the delay before a receiver fetches an entry. Not thread-safe.
+ * while losses are still repaired quickly elsewhere. Examples are the delays before a receiver
+ * requests an entry or its digest. Not thread-safe.
  */
 public final class AdaptiveTimeout {
   /** The timeout halves after this many multiples of itself without a spurious repair. */

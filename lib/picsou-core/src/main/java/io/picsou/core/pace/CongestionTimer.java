@@ -16,11 +16,20 @@ public final class CongestionTimer {
    */
   public static final int STEPS = 16;
 
+  /** A peer is persistently slow once its pauses exceed their share of the time by this much. */
+  static final long MAX_EXCESS_NANOS = 2 * MAX_PAUSE_NANOS;
+
+  /** That share is the time without congestion, divided by this number. */
+  static final int PAUSE_SHARE_DIVISOR = 8;
+
   private static final long NEVER = Long.MIN_VALUE;
 
   private final long capacityBytes;
   private long sinceNanos = NEVER;
   private long drainedSinceBytes;
+  private long excessNanos;
+  private long observedAtNanos = NEVER;
+  private boolean wasCongested;
 
   /**
    * @param capacityBytes the capacity of the peer's queue
@@ -36,6 +45,15 @@ public final class CongestionTimer {
    * @param drainedBytes how many bytes have left the queue since the last call
    */
   public void observe(boolean congested, long drainedBytes, long nowNanos) {
+    if (wasCongested) {
+      excessNanos +=
+          Math.max(0, Math.min(nowNanos, sinceNanos + MAX_PAUSE_NANOS) - observedAtNanos);
+    } else if (observedAtNanos != NEVER) {
+      excessNanos -= (nowNanos - observedAtNanos) / PAUSE_SHARE_DIVISOR;
+    }
+    excessNanos = Math.max(0, Math.min(MAX_EXCESS_NANOS + MAX_PAUSE_NANOS, excessNanos));
+    observedAtNanos = nowNanos;
+    wasCongested = congested;
     drainedSinceBytes += drainedBytes;
     if (congested && sinceNanos == NEVER) {
       sinceNanos = nowNanos;
@@ -43,6 +61,11 @@ public final class CongestionTimer {
     } else if (!congested && drainedSinceBytes >= capacityBytes / STEPS) {
       sinceNanos = NEVER;
     }
+  }
+
+  /** Returns whether further pauses would let this peer set the pace of the link. */
+  public boolean isPersistent() {
+    return excessNanos > MAX_EXCESS_NANOS;
   }
 
   /** Returns whether the peer became congested and has not recovered since. */

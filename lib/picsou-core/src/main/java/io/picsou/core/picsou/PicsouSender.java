@@ -21,6 +21,7 @@ import io.picsou.core.protocol.internal.AckQuorum;
 import io.picsou.core.protocol.internal.MultipathSender;
 import io.picsou.core.protocol.internal.SenderStatus;
 import io.picsou.core.quack.Backfill;
+import io.picsou.core.quack.ForwardingWindow;
 import io.picsou.core.quack.ProbeTimer;
 import io.picsou.core.quack.QuackTracker;
 import io.picsou.core.quack.ReceiverProgress;
@@ -85,6 +86,7 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
   private StripeCutter cutter;
   private SentLog log;
   private QuackTracker quacks;
+  private ForwardingWindow forwarding;
   private Feedback feedback;
   private PathScheduler paths;
   private Dispatcher dispatcher;
@@ -130,7 +132,8 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
     quacks =
         new QuackTracker(
             link.receiving(), fromMemory, fromLists, quacked, receivers, log, quackStake());
-    feedback = new Feedback(link.receiving(), phi, quacks, receivers);
+    forwarding = new ForwardingWindow(quacks, options, link.sending().size());
+    feedback = new Feedback(link.receiving(), phi, quacks, forwarding, receivers);
     paths = new PathScheduler(setup, log, feedback, this::sendTo);
     dispatcher = new Dispatcher(setup, /* graceNanos= */ 0, feedback, paths);
     catchUps = new CatchUps(setup, log, gaps, feedback, dispatcher, oldEntries);
@@ -217,7 +220,11 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
     this.nowNanos = nowNanos;
     boolean waitingAtGap = gaps.onOffered(run, offered()) && !resumeAfterGap(run.first());
     offerRefused =
-        waitingAtGap || !log.fits(run, options.sendWindowBytes()) || paths.isFull() || isPaused();
+        waitingAtGap
+            || !log.fits(run, options.sendWindowBytes())
+            || forwarding.isFull()
+            || paths.isFull()
+            || isPaused();
     if (offerRefused) {
       return false;
     }
@@ -312,13 +319,15 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
     if (receivers[receiver].checkForImpossibleAck(highestPossibleSequence(), nowNanos)) {
       recordEvidence(peer, Evidence.Rule.ACK_BEYOND_SENT, message.ack().highest());
     }
+    forwarding.onAck(
+        receiver, offerRefused || catchUps.isAnyRunning(), paths.minRttNanos(), nowNanos);
     feedback.onActiveSenders(receiver, message.activeSenders());
     dispatcher.setPaused(isPaused());
     dispatcher.onAck(receiver, offerRefused, nowNanos);
     catchUps.onAck(receiver, nowNanos);
     int senders = link.sending().size();
     boolean reportGap =
-        backfill.onAck(receivers[receiver], self, senders, catchUps.overdue(), line, nowNanos);
+        backfill.onAck(receivers[receiver], self, senders, backfillEnd(receiver), line, nowNanos);
     if (reportGap) {
       // While offers are refused, this sender cannot learn of later snapshot starts from them.
       if (offerRefused) {
@@ -327,8 +336,16 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
       probe(receiver);
     }
     discardQuacked();
+    throttle.setSlowNetwork(forwarding.isLimited());
     throttle.onAck(receiver, nowNanos);
     updateStripeVersion();
+  }
+
+  /** On congested NICs, a backfill has one entry, because its receiver may be Byzantine. */
+  private long backfillEnd(int receiver) {
+    long held = receivers[receiver].ack().held();
+    long overdue = catchUps.overdue();
+    return forwarding.isLimited() && held < overdue ? held + 1 : overdue;
   }
 
   /**

@@ -7,8 +7,9 @@
  * backfill.
  *
  * <p>A receiver puts entries into an {@code EntryStore}, forwards them to its peers, and
- * acknowledges them. {@code PeerRepair} fetches missing entries from peers, and {@code SkipRule}
- * decides when to skip entries that no replica has any more.
+ * acknowledges them. {@code PeerRepair} fetches missing entries from peers once {@code PeerStreams}
+ * shows that they are not just queued, and {@code SkipRule} decides when to skip entries that no
+ * replica has any more.
  *
  * <p>If replicas may be Byzantine, {@code SenderVouching} sends digests of the log, and {@code
  * ReceiverVouching} holds entries back until enough digests match. It uses {@code

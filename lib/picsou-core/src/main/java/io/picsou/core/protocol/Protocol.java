@@ -60,7 +60,8 @@ public interface Protocol {
   /**
    * Reports that entries from a peer are arriving, although their message cannot be handled yet. On
    * a slow line, one message can take many seconds. Call this a few times per second meanwhile, so
-   * that senders do not resend entries that are only late (docs/protocol.md, section 6).
+   * that entries that are only late are neither fetched nor resent (docs/protocol.md, sections 4
+   * and 6).
    */
   default void arriving(Peer peer, long nowNanos) {}
 

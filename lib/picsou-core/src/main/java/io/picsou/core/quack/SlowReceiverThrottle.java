@@ -33,6 +33,7 @@ public final class SlowReceiverThrottle {
 
   private final QuackTracker quacks;
   private final long retentionBytes;
+  private boolean slowNetwork;
 
   /**
    * @param retentionBytes how much receivers keep for peers that lag
@@ -40,6 +41,11 @@ public final class SlowReceiverThrottle {
   public SlowReceiverThrottle(QuackTracker quacks, long retentionBytes) {
     this.quacks = quacks;
     this.retentionBytes = retentionBytes;
+  }
+
+  /** Records whether the network between the receivers limits the link. */
+  public void setSlowNetwork(boolean slowNetwork) {
+    this.slowNetwork = slowNetwork;
   }
 
   /** Updates whether a receiver lags, after its acknowledgment. */
@@ -92,7 +98,10 @@ public final class SlowReceiverThrottle {
         lagging.add(id);
         long start = receiver.lag.sinceNanos();
         long progress = Math.min(receiver.progressAtNanos, start + LONG_PAUSE_NANOS);
-        end = Math.max(end, start + CongestionTimer.MAX_PAUSE_NANOS);
+        // On a fast link, the CPUs are the limit, and a catch-up would cost more than the pauses.
+        if (!slowNetwork || !receiver.lag.isPersistent()) {
+          end = Math.max(end, start + CongestionTimer.MAX_PAUSE_NANOS);
+        }
         longEnd = Math.max(longEnd, Math.max(start, progress) + CongestionTimer.MAX_PAUSE_NANOS);
       }
     }

@@ -7,6 +7,7 @@
  *
  * <ol>
  *   <li>{@code QuackTracker} advances the QUACK, using {@code Quorum}.
+ *   <li>{@code ForwardingWindow} shrinks the send window if forwards queue between the receivers.
  *   <li>The package {@code multipath} repairs losses, and sends what has room now.
  *   <li>{@code Backfill} sends old entries to a receiver that is stalled.
  *   <li>{@code SlowReceiverThrottle} decides whether to pause for lagging receivers.

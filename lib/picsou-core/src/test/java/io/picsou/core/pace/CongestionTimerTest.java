@@ -13,6 +13,26 @@ class CongestionTimerTest {
   private final CongestionTimer congestion = new CongestionTimer(ENOUGH * CongestionTimer.STEPS);
 
   @Test
+  void aPeerThatKeepsCausingPausesIsPersistentlySlowUntilItKeepsUp() {
+    long now = START;
+    for (int pauses = 0; pauses < 3; pauses++, now += 2 * MAX_PAUSE_NANOS) {
+      assertThat(congestion.isPersistent()).isFalse();
+      congestion.observe(true, 0, now);
+      congestion.observe(false, ENOUGH, now + MAX_PAUSE_NANOS);
+    }
+    assertThat(congestion.isPersistent()).isTrue();
+    congestion.observe(false, 0, now + 8 * MAX_PAUSE_NANOS);
+    assertThat(congestion.isPersistent()).isFalse();
+  }
+
+  @Test
+  void oneLongStallCountsAsOnePause() {
+    congestion.observe(true, 0, START);
+    congestion.observe(false, ENOUGH, START + 60 * MAX_PAUSE_NANOS);
+    assertThat(congestion.isPersistent()).isFalse();
+  }
+
+  @Test
   void anUncongestedPeerCausesNoPause() {
     congestion.observe(false, 0, START);
     assertThat(congestion.lasts()).isFalse();

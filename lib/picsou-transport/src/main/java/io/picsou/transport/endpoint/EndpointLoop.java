@@ -185,7 +185,8 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     }
     SslContext context = tls == null ? null : new TlsContexts(tls).client();
     network.dial(
-        address -> GrpcFactory.channel(address, options, context, limiter), System.nanoTime());
+        (address, arrivals) -> GrpcFactory.channel(address, options, context, limiter, arrivals),
+        System.nanoTime());
     driver.start(this);
   }
 
@@ -240,8 +241,8 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   }
 
   @Override
-  public void arriving(Peer sender, long nowNanos) {
-    core.arriving(sender, nowNanos);
+  public void arriving(Peer from, long nowNanos) {
+    core.arriving(from, nowNanos);
     transmit();
   }
 

@@ -25,7 +25,7 @@ public final class ArrivalMonitor extends ChannelInboundHandlerAdapter {
   private final Runnable listener;
   private long bytes;
   private long firstByteNanos;
-  private long nextReportNanos;
+  private long nextReportNanos = Long.MIN_VALUE;
   private volatile boolean pending;
 
   /**
@@ -35,9 +35,8 @@ public final class ArrivalMonitor extends ChannelInboundHandlerAdapter {
     this.listener = listener;
   }
 
-  /** Starts to observe a connection, below TLS. */
+  /** Starts to observe a connection, below TLS. It need not be registered yet. */
   public void observe(Channel connection) {
-    nextReportNanos = connection.eventLoop().ticker().nanoTime();
     connection.pipeline().addFirst(this);
   }
 
@@ -62,7 +61,7 @@ public final class ArrivalMonitor extends ChannelInboundHandlerAdapter {
     bytes += message instanceof ByteBuf buffer ? buffer.readableBytes() : 0;
     context.fireChannelRead(message); // This calls completed() if the bytes end a message.
     pending = bytes >= MIN_BYTES;
-    if (pending && now - nextReportNanos >= 0) {
+    if (pending && now >= nextReportNanos) {
       nextReportNanos = now + REPORT_NANOS;
       listener.run();
     }

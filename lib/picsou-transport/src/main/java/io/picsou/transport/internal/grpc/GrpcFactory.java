@@ -123,7 +123,7 @@ public final class GrpcFactory {
 
   /** Creates a channel to host:port without a bandwidth limit. */
   public static ManagedChannel channel(String address, ConnectionOptions options, SslContext tls) {
-    return channel(Destination.of(HostPort.parse(address)), options, tls, null);
+    return channel(Destination.of(HostPort.parse(address)), options, tls, null, null);
   }
 
   /**
@@ -131,16 +131,18 @@ public final class GrpcFactory {
    *
    * @param tls null for plaintext
    * @param limiter paces what the channel writes; null for no limit
+   * @param arrivals observes what the channel reads; may be null
    */
   public static ManagedChannel channel(
       Destination destination,
       ConnectionOptions options,
       SslContext tls,
-      BandwidthLimiter limiter) {
+      BandwidthLimiter limiter,
+      ArrivalMonitor arrivals) {
     NettyChannelBuilder builder =
         DirectChannel.builder(destination.address(), destination.host())
             .eventLoopGroup(LOOPS)
-            .channelFactory(() -> clientChannel(options, limiter))
+            .channelFactory(() -> clientChannel(options, limiter, arrivals))
             .directExecutor();
     return (tls == null ? builder.usePlaintext() : builder.sslContext(tls))
         .disableRetry()
@@ -202,11 +204,15 @@ public final class GrpcFactory {
     }
   }
 
-  private static Channel clientChannel(ConnectionOptions options, BandwidthLimiter limiter) {
+  private static Channel clientChannel(
+      ConnectionOptions options, BandwidthLimiter limiter, ArrivalMonitor arrivals) {
     Channel connection =
         LargeHttp2Frames.on(EPOLL ? new EpollSocketChannel() : new NioSocketChannel());
     Duration idle = Collections.max(List.of(options.keepAlive(), MIN_CLIENT_KEEP_ALIVE));
     connection.pipeline().addFirst(new KeepAlive(idle, options.keepAliveTimeout()));
+    if (arrivals != null) {
+      arrivals.observe(connection);
+    }
     if (limiter != null) {
       Pacer.install(limiter, connection);
     }

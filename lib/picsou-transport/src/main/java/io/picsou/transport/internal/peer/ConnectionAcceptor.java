@@ -90,7 +90,7 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
     session.calledFrom(GrpcFactory.CALLER.get());
     Channel connection = limits.connection(session.caller());
     if (connection != null) {
-      session.observe(connection, () -> driver.post(now -> network.arriving(session, now)));
+      network.monitor(session).observe(connection);
     }
     driver.post(now -> opened(session, now));
     session.serve((ServerCallStreamObserver<Wire.Batch>) responses, GrpcFactory.TLS_SESSION.get());

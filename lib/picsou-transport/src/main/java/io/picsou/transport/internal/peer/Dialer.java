@@ -5,6 +5,7 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
+import io.picsou.core.protocol.Side;
 import io.picsou.transport.ConnectionOptions;
 import io.picsou.transport.Wire;
 import io.picsou.transport.internal.address.AddressRotation;
@@ -214,10 +215,12 @@ final class Dialer implements PeerSession.Owner {
 
   private void dial(long nowNanos) {
     dialledNanos = nowNanos;
-    channel =
-        channels.open(
-            resolver == null ? Destination.of(HostPort.parse(remote.address())) : rotation.next());
-    session = network.newSession(this);
+    Destination destination =
+        resolver == null ? Destination.of(HostPort.parse(remote.address())) : rotation.next();
+    PeerSession next = network.newSession(this);
+    boolean receivesEntries = network.identity().self().side() == Side.RECEIVING;
+    channel = channels.open(destination, receivesEntries ? network.monitor(next) : null);
+    session = next;
     ClientCall<Wire.Batch, Wire.Batch> call =
         channel.newCall(
             BatchMarshaller.EXCHANGE,

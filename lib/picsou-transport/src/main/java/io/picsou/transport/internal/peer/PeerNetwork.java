@@ -25,6 +25,7 @@ import io.picsou.transport.internal.address.PeerAddressResolver;
 import io.picsou.transport.internal.codec.AckEncoder;
 import io.picsou.transport.internal.codec.BatchCodec;
 import io.picsou.transport.internal.config.LinkKeys;
+import io.picsou.transport.internal.grpc.ArrivalMonitor;
 import io.picsou.transport.internal.handshake.EndpointIdentity;
 import io.picsou.transport.internal.handshake.FingerprintField;
 import io.picsou.transport.internal.handshake.HandshakeValidator;
@@ -69,8 +70,8 @@ public final class PeerNetwork {
     /** Called at a sender with the arguments of {@link MultipathSender#onStripeVersion}. */
     void stripeVersion(int receiver, int version, long nowNanos);
 
-    /** Called repeatedly while a sender's batch is arriving, or is deferred. */
-    void arriving(Peer sender, long nowNanos);
+    /** Called repeatedly while a batch is arriving, or is deferred. */
+    void arriving(Peer from, long nowNanos);
 
     void report(Evidence evidence, String detail);
   }
@@ -78,7 +79,8 @@ public final class PeerNetwork {
   /** Opens a new channel for each attempt to connect to an address. */
   @FunctionalInterface
   public interface ChannelFactory {
-    ManagedChannel open(Destination destination);
+    /** Opens a channel, and installs the monitor on its connection unless that is null. */
+    ManagedChannel open(Destination destination, ArrivalMonitor arrivals);
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);
@@ -358,13 +360,19 @@ public final class PeerNetwork {
     process(from, batch, nowNanos);
   }
 
+  /** Returns a monitor that reports the partly received batches of a session. */
+  ArrivalMonitor monitor(PeerSession session) {
+    return session.monitor(() -> driver.post(now -> arriving(session, now)));
+  }
+
   /** Records that a batch is on its way from a peer, but cannot be handled yet. */
   void arriving(PeerSession from, long nowNanos) {
     RemotePeer remote = currentPeerOf(from);
     if (remote != null) {
       remote.recordActivity();
-      if (remote.peer().side() == Side.SENDING
-          && remote.mayReportArrival(ARRIVING_NANOS, nowNanos)) {
+      // A report about a sender causes acknowledgments, so those reports are less frequent.
+      if (remote.peer().side() == Side.RECEIVING
+          || remote.mayReportArrival(ARRIVING_NANOS, nowNanos)) {
         listener.arriving(remote.peer(), nowNanos);
       }
     }
@@ -427,18 +435,19 @@ public final class PeerNetwork {
    * frozen peers, because it may be a quorum on its own.
    */
   public boolean congested(long nowNanos) {
-    boolean skipsStuckPeers =
+    boolean skipsSlowPeers =
         identity.self().side() == Side.RECEIVING
             && identity.options().strategy() == Strategy.PICSOU;
     Cluster receiving = identity.link().receiving();
     Tally slow = new Tally(receiving);
     Tally waitedFor = new Tally(receiving);
     for (RemotePeer remote : busy) {
-      boolean skipped = skipsStuckPeers && remote.isStuck(nowNanos);
+      boolean skipped = skipsSlowPeers && remote.isStuck(nowNanos);
       if (remote.congested() && !skipped && remote.peer().side() == Side.RECEIVING) {
         slow.add(remote.peer().replica());
       }
-      if (remote.warrantsPause(nowNanos) && remote.peer().side() == Side.RECEIVING) {
+      boolean leftBehind = skipsSlowPeers && remote.isPersistentlySlow();
+      if (remote.warrantsPause(nowNanos) && !leftBehind && remote.peer().side() == Side.RECEIVING) {
         waitedFor.add(remote.peer().replica());
       }
     }

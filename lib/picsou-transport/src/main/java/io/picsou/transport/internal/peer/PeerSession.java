@@ -6,7 +6,6 @@ import io.grpc.stub.CallStreamObserver;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
 import io.grpc.stub.ServerCallStreamObserver;
-import io.netty.channel.Channel;
 import io.picsou.core.proof.ProofVerifier;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.internal.Messages;
@@ -74,7 +73,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
   private boolean greeted;
   private SocketAddress caller;
 
-  /** Null for a dialed session. */
+  /** Null at a sender, which receives no entries. */
   private ArrivalMonitor arrivals;
 
   /** Valid only after the peer has responded. */
@@ -124,12 +123,12 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
   }
 
   /**
-   * Reports to a listener while a batch is arriving on the connection of an accepted session. Call
-   * this on the connection's event loop, before the driver sees the session.
+   * Creates the monitor that reports to a listener while a batch is arriving. Call this before the
+   * session is shared between threads.
    */
-  void observe(Channel connection, Runnable arriving) {
+  ArrivalMonitor monitor(Runnable arriving) {
     arrivals = new ArrivalMonitor(arriving);
-    arrivals.observe(connection);
+    return arrivals;
   }
 
   /** Returns whether a large batch, or a part of one, has arrived but has not been read yet. */

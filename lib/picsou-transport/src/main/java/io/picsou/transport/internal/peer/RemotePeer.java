@@ -225,6 +225,11 @@ public final class RemotePeer {
     return congestion.lasts() && nowNanos - movedAtNanos >= CongestionTimer.MAX_PAUSE_NANOS;
   }
 
+  /** Returns whether the peer has caused so many pauses that it would set the pace. */
+  boolean isPersistentlySlow() {
+    return congestion.isPersistent();
+  }
+
   /** Returns whether the peer's queue is more than half full. */
   boolean congested() {
     return outbox.congested();

@@ -251,7 +251,7 @@ class PeerNetworkTest {
     network.arriving(slow, START + 1);
     network.arriving(sender, START + PeerNetwork.ARRIVING_NANOS);
 
-    assertThat(listener.arriving).containsExactly(SENDER, OTHER_SENDER, SENDER);
+    assertThat(listener.arriving).containsExactly(SENDER, OTHER_SENDER, slow.peer(), SENDER);
   }
 
   @Test
