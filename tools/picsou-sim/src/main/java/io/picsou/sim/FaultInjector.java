@@ -53,6 +53,8 @@ final class FaultInjector {
     } else if (fault instanceof Fault.Impaired impaired) {
       impairments.schedule(
           impaired.peer(), impaired.impairment(), impaired.atNanos(), impaired.untilNanos());
+    } else if (fault instanceof Fault.SlowNic slow) {
+      network.nics().limit(slow.peer(), slow.bits());
     } else if (fault instanceof Fault.Batching batching) {
       network.lines().batch(batching.bytes());
     } else if (fault instanceof Fault.StripeVersions versions) {

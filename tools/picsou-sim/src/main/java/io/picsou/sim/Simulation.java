@@ -89,6 +89,8 @@ public final class Simulation {
             this::arrived);
     if (scenario.profile() == Profile.SLOW_LINES) {
       network.useLines(this::arriving);
+    } else if (scenario.profile() == Profile.SLOW_NICS) {
+      network.useSharedNics(this::arriving);
     }
     this.impairments =
         new Impairments(events, new Random(~scenario.seed()), network, this::arriving);

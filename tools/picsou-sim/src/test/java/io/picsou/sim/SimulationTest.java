@@ -34,7 +34,7 @@ class SimulationTest {
   @Tag("slow")
   @Tag("ci")
   void aFixedRangeOfSeedsIsClean() throws InterruptedException {
-    assertClean(1, 150);
+    assertClean(EVERYTHING, 1, 150);
   }
 
   /**
@@ -48,7 +48,14 @@ class SimulationTest {
     long first = Long.getLong("picsou.first", 151);
     System.out.println("seeds from " + first);
 
-    assertClean(first, Integer.getInteger("picsou.histories", 100));
+    assertClean(EVERYTHING, first, Integer.getInteger("picsou.histories", 100));
+  }
+
+  @Test
+  @Tag("slow")
+  @Tag("ci")
+  void historiesWithSlowNicsAreClean() throws InterruptedException {
+    assertClean(new Campaign(List.of(Strategy.PICSOU), List.of(Profile.SLOW_NICS)), 1, 8);
   }
 
   @Tag("slow")
@@ -109,9 +116,10 @@ class SimulationTest {
     assertThat(outcome.violation().checker()).isEqualTo("Integrity");
   }
 
-  private static void assertClean(long first, long count) throws InterruptedException {
+  private static void assertClean(Campaign campaign, long first, long count)
+      throws InterruptedException {
     int threads = Runtime.getRuntime().availableProcessors();
-    Summary summary = EVERYTHING.run(first, count, threads, done -> {});
+    Summary summary = campaign.run(first, count, threads, done -> {});
 
     assertThat(summary.count()).isEqualTo(count);
     assertThat(

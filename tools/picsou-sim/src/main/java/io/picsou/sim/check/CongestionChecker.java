@@ -10,13 +10,14 @@ import io.picsou.sim.scenario.Fault;
 import io.picsou.sim.scenario.Profile;
 
 /**
- * Checks that a slow line causes hardly any resends, because nothing is lost on it. A slow path or
- * sender may cost as many copies as a dead sender.
+ * Checks that a slow line or NIC causes hardly any resends or fetches, because nothing is lost on
+ * it. A slow path or sender may cost as many copies as a dead sender.
  */
 final class CongestionChecker extends Checker {
   private static final double MAX_COPIES = 1.1;
 
   private long sentBytes;
+  private long forwardedBytes;
 
   CongestionChecker(History history) {
     super(history);
@@ -26,12 +27,14 @@ final class CongestionChecker extends Checker {
   public void sent(Node<?> from, Envelope out) {
     if (out.message() instanceof Message.Data data) {
       sentBytes += data.frame().sizeBytes();
+    } else if (out.message() instanceof Message.Forward forward) {
+      forwardedBytes += forward.frame().sizeBytes();
     }
   }
 
   @Override
   public void finish() {
-    if (!history.is(Profile.SLOW_LINES)
+    if (!history.is(Profile.SLOW_LINES, Profile.SLOW_NICS)
         || history.scenario().faults().stream().anyMatch(CongestionChecker::losesEntries)) {
       return;
     }
@@ -51,6 +54,12 @@ final class CongestionChecker extends Checker {
         "each entry crossed %.2f times although nothing was lost; %.2f are allowed",
         (double) sentBytes / logBytes,
         allowed);
+    int peers = history.receivers().size() - 1;
+    require(
+        !history.is(Profile.SLOW_NICS)
+            || forwardedBytes <= peers * (allowed * logBytes + stripeBytes),
+        "each entry was forwarded %.2f times to each peer although nothing was lost",
+        (double) forwardedBytes / peers / logBytes);
   }
 
   private double shareOf(Peer sender) {
@@ -58,7 +67,7 @@ final class CongestionChecker extends Checker {
     return (double) senders.stake(sender.replica()) / senders.totalStake();
   }
 
-  /** Only scripted histories have these faults on slow lines, and their tests count the copies. */
+  /** After these faults, entries may rightly cross again. */
   private static boolean losesEntries(Fault fault) {
     return fault instanceof Fault.Rollback
         || fault instanceof Fault.ByzantineReceiver

@@ -128,7 +128,11 @@ final class Channel {
     return congestion.isWorthAPause(congested(), nowNanos);
   }
 
-  /** Returns when that pause times out. */
+  boolean isPersistentlySlow() {
+    return congestion.isPersistent();
+  }
+
+  /** Returns when the pause times out. */
   long deadlineNanos(long nowNanos) {
     return congestion.deadlineNanos(congested(), nowNanos);
   }

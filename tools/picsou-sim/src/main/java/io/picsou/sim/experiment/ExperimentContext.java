@@ -4,6 +4,7 @@ import io.picsou.core.cluster.Cluster;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.strategy.Strategy;
 import io.picsou.sim.event.EventQueue;
 import io.picsou.sim.experiment.Channel.Batch;
 import io.picsou.sim.net.Impairments;
@@ -86,6 +87,10 @@ final class ExperimentContext {
    */
   long poolBytes() {
     return experiment.options().sendWindowBytes();
+  }
+
+  boolean isPicsou() {
+    return experiment.strategy() == Strategy.PICSOU;
   }
 
   Cluster receiving() {

@@ -189,7 +189,9 @@ abstract class ExperimentNode<P extends Protocol> {
     for (Channel channel : channels) {
       if (channel.congested() && channel.to().side() == Side.RECEIVING) {
         slow.add(channel.to().replica());
-        if (channel.worthAPause(now())) {
+        boolean leftBehind =
+            self.side() == Side.RECEIVING && context.isPicsou() && channel.isPersistentlySlow();
+        if (channel.worthAPause(now()) && !leftBehind) {
           waitedFor.add(channel.to().replica());
           wakeAt(channel.deadlineNanos(now()));
         }

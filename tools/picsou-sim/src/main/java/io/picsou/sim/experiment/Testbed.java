@@ -23,6 +23,9 @@ public record Testbed(
 
   private static final long JITTER_NANOS = 20_000;
 
+  /** Above this rate, a full send window passes a NIC within half a second. */
+  private static final long MAX_SLOW_NIC_BITS = 500_000_000;
+
   /**
    * The batching and flow control of one connection.
    *
@@ -86,6 +89,16 @@ public record Testbed(
             Math.max(batching.windowBytes(), 2 * fits),
             Math.max(batching.queueBytes(), 4 * fits));
     return new Testbed(nicBits, newPairBits, newRoundTripNanos, wide, costs);
+  }
+
+  /**
+   * Returns whether the NICs are the limit, and are so slow that a single connection can queue for
+   * seconds. Faster NICs are simulated with one queue, which takes far less time.
+   */
+  boolean hasSlowNics() {
+    return pairBits == NetworkOptions.UNLIMITED
+        && nicBits != NetworkOptions.UNLIMITED
+        && nicBits <= MAX_SLOW_NIC_BITS;
   }
 
   NetworkOptions network() {

@@ -146,7 +146,7 @@ public abstract class Node<P extends Protocol> {
 
   /** Reports that part of a message has arrived, as the transport does. */
   public final void arriving(Peer from) {
-    if (up() && !paused() && from.replica() < link.sending().size()) {
+    if (up() && !paused() && from.replica() < from.side().of(link).size()) {
       protocol.arriving(from, localNanos());
       settle();
     }

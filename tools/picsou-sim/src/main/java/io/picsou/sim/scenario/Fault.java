@@ -75,6 +75,9 @@ public sealed interface Fault {
     }
   }
 
+  /** One replica's NIC has another bandwidth than the others, from the start. */
+  record SlowNic(Peer peer, long bits) implements Fault {}
+
   /** Messages on slow lines travel in batches of up to this size. */
   record Batching(int bytes) implements Fault {}
 

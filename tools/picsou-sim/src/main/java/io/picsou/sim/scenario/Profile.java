@@ -40,5 +40,11 @@ public enum Profile {
    * The link has its default settings, and its lines are slow, shared, or change their capacity.
    * Single paths and senders may be slower still. Nothing is lost, so copies are bounded.
    */
-  SLOW_LINES
+  SLOW_LINES,
+  /**
+   * The link has its default settings, and the NICs are its limit. Each connection has its own
+   * queue. One replica may restart, be Byzantine, or have a slower NIC. Otherwise, copies are
+   * bounded.
+   */
+  SLOW_NICS
 }

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 public final class ScenarioGenerator {
   /** Increase this whenever a change makes a seed generate a different history. */
-  public static final int VERSION = 11;
+  public static final int VERSION = 12;
 
   /** The minimum share of histories that run Picsou, if it is among the strategies. */
   private static final double PICSOU_SHARE = 0.5;
@@ -65,6 +65,12 @@ public final class ScenarioGenerator {
 
   /** The seed offset of the separate random source for slow lines. */
   private static final long SLOW_LINE_SEED_OFFSET = 6_000_000_000L;
+
+  /** The share of all histories that have slow NICs, which cost even more. */
+  private static final double SLOW_NICS_SHARE = 0.02;
+
+  /** Their seed offset. It was chosen so that the seeds of known failures keep their histories. */
+  private static final long SLOW_NIC_SEED_OFFSET = 8_000_001_653L;
 
   /** The share of Picsou's histories that {@link VariantGenerator} varies. */
   private static final double VARIANT_SHARE = 0.5;
@@ -109,7 +115,17 @@ public final class ScenarioGenerator {
 
   /** Generates a scenario with one of the given strategies and one of the given profiles. */
   public static Scenario generate(long seed, List<Strategy> strategies, List<Profile> profiles) {
-    List<Profile> others = profiles.stream().filter(each -> each != Profile.SLOW_LINES).toList();
+    List<Profile> others =
+        profiles.stream()
+            .filter(each -> each != Profile.SLOW_LINES && each != Profile.SLOW_NICS)
+            .toList();
+    SeededRandom slowNicRandom = new SeededRandom(seed + SLOW_NIC_SEED_OFFSET);
+    if (strategies.contains(Strategy.PICSOU)
+        && profiles.contains(Profile.SLOW_NICS)
+        && (slowNicRandom.chance(others.isEmpty() ? 0.5 : SLOW_NICS_SHARE)
+            || profiles.stream().allMatch(Profile.SLOW_NICS::equals))) {
+      return new SlowNicGenerator(slowNicRandom).scenario(seed);
+    }
     SeededRandom slowLineRandom = new SeededRandom(seed + SLOW_LINE_SEED_OFFSET);
     boolean slowLines =
         strategies.contains(Strategy.PICSOU)

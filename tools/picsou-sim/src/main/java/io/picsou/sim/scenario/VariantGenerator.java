@@ -29,7 +29,7 @@ final class VariantGenerator {
   Scenario scenario() {
     base.faults().forEach(fault -> faults.add(vary(fault)));
     return switch (base.profile()) {
-      case CALM, ACK_LIARS -> base;
+      case CALM, ACK_LIARS, SLOW_NICS -> base;
       case DEAD -> {
         Stream.of(Side.values()).filter(side -> random.chance(0.4)).forEach(this::crashAdjacent);
         yield base.with(faults);

@@ -161,20 +161,23 @@ class ExperimentRunTest {
   /** The link does not wait for a minority of receivers, so catching up needs spare capacity. */
   @Test
   void aReceiverCatchesUpAfterALongStall() throws Exception {
-    ExperimentResult result = afterLongStall(new Load(10_000, 800));
+    ExperimentResult result = afterLongStall(new Load(10_000, 800), 10);
     assertThat(result.entriesPerSecond()).isCloseTo(800, within(20.0));
     assertThat(result.traffic().copies()).isLessThan(1.05);
   }
 
   @Test
   void aCatchUpAdvancesWithoutSlowingASaturatedLink() throws Exception {
-    ExperimentResult result = afterLongStall(new Load(10_000, 0));
+    // The receiver alternates between forwards and its catch-up, so this covers several such
+    // cycles.
+    ExperimentResult result = afterLongStall(new Load(10_000, 0), 120);
     assertThat(result.quacksPerSecond()).isGreaterThan(HELD_UP * 1_250);
     assertThat(result.entriesPerSecond()).as("the slowest receiver").isGreaterThan(HELD_UP * 1_250);
   }
 
-  private static ExperimentResult afterLongStall(Load load) throws InterruptedException {
-    ExperimentRun run = slowWithoutFaults(LinkOptions.defaults(), load, 10);
+  private static ExperimentResult afterLongStall(Load load, int seconds)
+      throws InterruptedException {
+    ExperimentRun run = slowWithoutFaults(LinkOptions.defaults(), load, seconds);
     run.stall(1, 6_000_000_000L, 12_500_000_000L);
     return run.run(done -> {});
   }

@@ -27,6 +27,23 @@ class NetworkTest {
   private final List<Arrival> arrivals = new ArrayList<>();
 
   @Test
+  void connectionsShareANicButNotTheirQueues() {
+    Network network = network(10 * MBIT, NetworkOptions.UNLIMITED, 1 << 30);
+    network.useSharedNics((from, to) -> {});
+
+    for (int i = 0; i < 19; i++) {
+      network.send(Peer.sender(0), to(0, LARGE));
+    }
+    network.send(Peer.sender(0), to(1, LARGE));
+    while (events.nextNanos() < 3_000 * MILLIS) {
+      events.step();
+    }
+
+    assertThat(arrivals.subList(0, 10)).extracting(Arrival::to).contains(Peer.receiver(1));
+    assertThat(arrivals.get(19).atNanos() / MILLIS).isEqualTo(2_005);
+  }
+
+  @Test
   void aNetworkCardTakesItsTimeOutAndIn() {
     Network network = network(10 * MBIT, NetworkOptions.UNLIMITED, 1 << 30);
 
