@@ -83,7 +83,7 @@ define kafka-durable "$plain_kafka --warmup 10 --seconds 20"
 # The brokers' optimizing compilers would keep two CPUs busy for minutes, and thereby determine the latency.
 define kafka-latency "$plain_kafka --load 100 --warmup 4 --seconds 10 --java=-XX:+UseParallelGC --java=-XX:TieredStopAtLevel=1"
 define recovery 'pair recovery -Dpicsou.keys=100000'
-define claim-no-fault "$nic --warmup 2 --strategies PICSOU,ATA,LL,OTU"
+define claim-no-fault "$nic --warmup 2 --strategies PICSOU,ATA"
 # Entries pile up until a crash is detected. The warm-up must outlast their delivery, which would inflate the throughput.
 define claim-crash "$nic --warmup 3 --strategies PICSOU,ATA,LL,OTU --crash"
 define claim-regions "$regions --strategies PICSOU,OST,ATA,LL,OTU"

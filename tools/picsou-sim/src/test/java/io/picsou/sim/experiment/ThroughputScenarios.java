@@ -29,10 +29,11 @@ public final class ThroughputScenarios {
       case "crashes" -> rates.accept(rate(run(4, 1, MEGABYTE, 800, Fault.CRASHED, 5, 5), 100));
       case "false acks, a stall" -> {
         // A mutant's rate varies irregularly with the stall's length, so one run is not enough.
+        // On slower NICs, the forwarding window would do part of the same work.
         for (int seconds = 1; seconds <= 6; seconds++) {
-          ExperimentRun run = run(4, 1, MEGABYTE, 800, Fault.ACK_INF, 20, 10);
+          ExperimentRun run = run(4, 1, MEGABYTE, 1_600, Fault.ACK_INF, 20, 10);
           run.stall(1, 6 * SECOND, (6 + seconds) * SECOND);
-          rates.accept(rate(run, 100));
+          rates.accept(rate(run, 200));
         }
       }
       default -> throw new IllegalArgumentException(scenario);
