@@ -11,7 +11,6 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.picsou.Fixtures;
 import io.picsou.core.protocol.LinkOptions;
 import java.util.List;
-import java.util.function.LongUnaryOperator;
 import org.junit.jupiter.api.Test;
 
 /** One sender offers 100 entries of 10 kB per second to four receivers, with u = r = 1. */
@@ -19,10 +18,17 @@ class ForwardingWindowTest {
   private static final long SECOND = 1_000_000_000;
   private static final long STEP = SECOND / 100;
 
-  // These give a receiver's position from the last offered entry.
-  private static final LongUnaryOperator CURRENT = last -> last;
-  private static final LongUnaryOperator LATE = last -> Math.max(0, last - 200);
-  private static final LongUnaryOperator SLOW = last -> last / 2;
+  private static final Pace CURRENT = new Pace(1, 0);
+  private static final Pace LATE = new Pace(1, -200);
+  private static final Pace SLOW = new Pace(0.5, 0);
+  private static final Pace STALLED = new Pace(0, 300);
+
+  /** Gives a receiver's position from the last offered entry. */
+  private record Pace(double factor, long offset) {
+    long position(long last) {
+      return Math.max(0, (long) (factor * last) + offset);
+    }
+  }
 
   private final SenderState state =
       new SenderState(
@@ -65,7 +71,7 @@ class ForwardingWindowTest {
   @Test
   void stalledReceiversAreNotWaitedFor() {
     run(5 * SECOND, CURRENT, CURRENT, LATE, LATE);
-    run(STALL_NANOS + STEP, CURRENT, CURRENT, last -> 300, last -> 300);
+    run(STALL_NANOS + STEP, CURRENT, CURRENT, STALLED, STALLED);
     assertThat(window.isLimited()).isTrue();
     assertThat(window.isFull()).isFalse();
   }
@@ -86,12 +92,12 @@ class ForwardingWindowTest {
     assertThat(window.isLimited()).isFalse();
   }
 
-  private void run(long nanos, LongUnaryOperator... positions) {
+  private void run(long nanos, Pace... paces) {
     for (long end = now + nanos; now < end; now += STEP) {
       long last = state.log.offered() + 1;
       state.log.append(Frame.of(List.of(Entry.of(last, new byte[10_000]))), now);
-      for (int id = 0; id < positions.length; id++) {
-        state.has(id, positions[id].applyAsLong(last), now);
+      for (int id = 0; id < paces.length; id++) {
+        state.has(id, paces[id].position(last), now);
         window.onAck(id, backlog, 0, now);
       }
     }
