@@ -189,7 +189,9 @@ public final class ForwardingWindow {
     // receivers are left for that, all others do.
     long others = cluster.stakeOf(id -> id != self && receivers[id].following);
     long needed = Math.max(cluster.honestStake(), Math.min(cluster.quackStake(), others));
+    // An entry that it had before was dropped as a forgery, or lost in a restart.
     return position < log.offered()
+        && !older[self].shows(position + 1)
         && cluster.stakeOf(id -> older[id].shows(position + 1)) >= needed;
   }
 
