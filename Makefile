@@ -1,5 +1,6 @@
 # Targets for people and for continuous integration. `make test` is for every change, `make test-all` for releases.
 .NOTPARALLEL:
+.DEFAULT_GOAL := test
 .PHONY: help test test-ci test-production test-all test-etcd soak life-cycle check build dist format docs charts api install install-all images up down compose-check clean
 
 MVN := mvn -B -ntp
