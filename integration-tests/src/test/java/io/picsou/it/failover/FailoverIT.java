@@ -15,8 +15,12 @@ import org.junit.jupiter.api.Test;
 /**
  * Follows docs/failover.md with the command of the release archive, in containers. Clients keep
  * writing through three planned switches, and then the primary is lost.
+ *
+ * <p>It runs alone. On two CPUs, the servers of another test can slow these containers so much that
+ * the command gives up on etcd.
  */
 @Tag("slow")
+@Tag("alone")
 @Tag("ci")
 class FailoverIT {
   private static final int COMPACTED_KEYS = 500;
