@@ -50,17 +50,24 @@ final class Golden {
     return releasesSince150().stream().filter(release -> !release.endsWith("1.5.0")).toList();
   }
 
-  /** Returns the files of a directory, without locks and settings. */
+  /** Returns the files of a directory by name, without locks and settings. */
   static List<Path> dataFiles(Path directory) throws IOException {
     try (Stream<Path> files = Files.list(directory)) {
-      return files.filter(file -> !file.toString().matches(".*\\.(lock|properties)")).toList();
+      return files
+          .filter(file -> !file.toString().matches(".*\\.(lock|properties)"))
+          .sorted()
+          .toList();
     }
   }
 
   static void copy(Path from, Path to) throws IOException {
     Files.createDirectories(to);
     for (Path file : dataFiles(from)) {
-      Files.copy(file, to.resolve(file.getFileName()));
+      if (Files.isDirectory(file)) {
+        copy(file, to.resolve(file.getFileName()));
+      } else {
+        Files.copy(file, to.resolve(file.getFileName()));
+      }
     }
   }
 

@@ -43,7 +43,7 @@ class GoldenRecordsIT {
 
     List<StoredRecord> recorded = records(release, "file");
     // Releases up to 1.6.0 have no fingerprint. All other headers must be the same.
-    recorded.forEach(each -> each.headers().putIfAbsent("picsou.fingerprint", "x2a7a438d"));
+    recorded.forEach(each -> each.headers().putIfAbsent("picsou.fingerprint", Samples.FINGERPRINT));
 
     assertResumes(new FileSourceTask(), settings, recorded);
   }
@@ -137,6 +137,32 @@ class GoldenRecordsIT {
     Tasks.copyText(directory);
 
     assertThat(directory.resolve("copy.txt")).hasSameBinaryContentAs(source);
+  }
+
+  static List<Path> rotatedLogs() throws IOException {
+    return Golden.filesNamed("rotated");
+  }
+
+  /** The rotated file is deleted, so only the offset has the line numbers and the fingerprint. */
+  @ParameterizedTest
+  @MethodSource("rotatedLogs")
+  void aRotatedLogAndItsTextSegmentsResume(Path recorded) throws IOException {
+    Golden.copy(recorded, directory);
+    assertThat(directory.resolve("picsou.offsets"))
+        .content()
+        .contains("previous_inode", "fingerprint");
+    Files.delete(directory.resolve("source.txt.1"));
+    Files.writeString(directory.resolve("source.txt"), "fourth\nfifth\n");
+
+    Tasks.copyRotatedText(directory);
+
+    StringBuilder copy = new StringBuilder();
+    for (Path file : Golden.dataFiles(directory.resolve("copy.txt"))) {
+      if (file.toString().endsWith(".log")) {
+        copy.append(Files.readString(file));
+      }
+    }
+    assertThat(copy).hasToString(Samples.TEXT + "fourth\nfifth\n");
   }
 
   /** With another digest, an upgraded sink would take its own primary for another history. */

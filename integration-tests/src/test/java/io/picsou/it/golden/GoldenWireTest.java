@@ -9,6 +9,7 @@ import io.picsou.transport.internal.codec.AckEncoder;
 import io.picsou.transport.internal.codec.BatchCodec;
 import io.picsou.transport.internal.codec.BatchDecompressor;
 import io.picsou.transport.internal.codec.BatchMarshaller;
+import io.picsou.transport.internal.handshake.FingerprintField;
 import io.picsou.transport.internal.handshake.HandshakeValidator;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -43,6 +44,16 @@ class GoldenWireTest {
     Wire.Batch batch = BatchCodec.encode(Samples.EPOCHS, Samples.messages(), new AckEncoder());
 
     assertThat(release.resolve("messages.batch")).hasBinaryContent(batch.toByteArray());
+  }
+
+  static List<Path> fingerprintBatches() throws IOException {
+    return Golden.filesNamed("fingerprint.batch");
+  }
+
+  @ParameterizedTest
+  @MethodSource("fingerprintBatches")
+  void theFingerprintIsRead(Path file) throws IOException {
+    assertThat(FingerprintField.read(batch(file))).hasToString(Samples.FINGERPRINT);
   }
 
   static List<Path> compressedBatches() throws IOException {

@@ -14,6 +14,7 @@ import io.picsou.connect.source.FileSourceTask;
 import io.picsou.connect.source.ResilientDbSourceTask;
 import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.protocol.Peer;
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.rsm.algorand.FakeAlgod;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
@@ -28,6 +29,7 @@ import io.picsou.transport.internal.codec.AckEncoder;
 import io.picsou.transport.internal.codec.BatchCodec;
 import io.picsou.transport.internal.codec.BatchCompressor;
 import io.picsou.transport.internal.codec.CompressionPolicy;
+import io.picsou.transport.internal.handshake.FingerprintField;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,6 +91,24 @@ public final class Recorder {
     recorder.withKeysOf("bumped", Recorder::bumped);
     recorder.failures();
     recorder.withKeysOf("gap", Recorder::gap);
+    recorder.rotatedText();
+    recorder.fingerprint();
+  }
+
+  private void rotatedText() throws IOException {
+    Path text = Files.createDirectory(work.resolve("rotated")).toAbsolutePath();
+    Files.writeString(text.resolve("source.txt.1"), Samples.TEXT);
+    Files.writeString(text.resolve("source.txt"), "fourth\n");
+    Tasks.copyRotatedText(text);
+    Golden.copy(text, output.resolve("rotated"));
+  }
+
+  private void fingerprint() throws IOException {
+    Wire.Batch batch =
+        Wire.Batch.newBuilder()
+            .setUnknownFields(FingerprintField.of(LogFingerprint.parse(Samples.FINGERPRINT)))
+            .build();
+    Files.write(output.resolve("fingerprint.batch"), batch.toByteArray());
   }
 
   /** The witness of a write in a gap, and a standby that waits and has old keys to write again. */

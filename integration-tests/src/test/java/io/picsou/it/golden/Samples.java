@@ -73,6 +73,9 @@ final class Samples {
 
   static final String TEXT = "first\n\nthird é\r\n";
 
+  /** The fingerprint of the log file of version 2. */
+  static final String FINGERPRINT = "x2a7a438d";
+
   /** The role of a cluster that was promoted because its primary had been restored. */
   static final RoleRecord RESTORED_ROLE =
       RoleRecord.of("d4", "bb", 1, RoleRecord.Role.PRIMARY, Scope.of(List.of("/shop/"), List.of()))

@@ -105,6 +105,12 @@ final class Tasks {
 
   /** Copies source.txt in a directory to copy.txt with {@code picsou run}. */
   static void copyText(Path directory) throws IOException {
+    copyText(directory, "", "", /* idleSeconds= */ 0.5);
+  }
+
+  private static void copyText(
+      Path directory, String sourceSetting, String sinkSetting, double idleSeconds)
+      throws IOException {
     String source =
         """
         name=source
@@ -126,12 +132,22 @@ final class Tasks {
             .formatted(directory.resolve("copy.txt"));
     String[] command = {
       "run",
-      "--until-idle=0.5",
+      "--until-idle=" + idleSeconds,
       "--offsets=" + directory.resolve("picsou.offsets"),
-      Files.writeString(directory.resolve("source.properties"), source).toString(),
-      Files.writeString(directory.resolve("sink.properties"), sink).toString()
+      Files.writeString(directory.resolve("source.properties"), source + sourceSetting).toString(),
+      Files.writeString(directory.resolve("sink.properties"), sink + sinkSetting).toString()
     };
     assertThat(Picsou.commandLine().execute(command)).isZero();
+  }
+
+  /** Copies source.txt and its rotated files to segments in the directory copy.txt. */
+  static void copyRotatedText(Path directory) throws IOException {
+    // The source waits a second before it leaves a rotated file.
+    copyText(
+        directory,
+        "file.rotated.pattern=" + directory.resolve("source.txt.*"),
+        "file.segment.bytes=16",
+        /* idleSeconds= */ 3);
   }
 
   private static void apply(
