@@ -191,12 +191,7 @@ class FileLinkCostIT {
   }
 
   private long kafkaBytes(String log) throws IOException {
-    try (Stream<Path> files = Files.walk(directory.resolve("broker"))) {
-      return files
-          .filter(file -> file.toString().matches(".*" + log + "-[^/]*/\\d+\\.log"))
-          .mapToLong(file -> file.toFile().length())
-          .sum();
-    }
+    return KafkaProcess.topicBytes(directory.resolve("broker"), log);
   }
 
   /** The connectors and the files of one system. */

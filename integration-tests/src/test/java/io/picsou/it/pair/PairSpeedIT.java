@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.io.Closer;
+import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.AuthGrpc;
 import io.etcd.jetcd.api.AuthenticateRequest;
 import io.etcd.jetcd.api.RequestOp;
@@ -14,6 +15,7 @@ import io.grpc.stub.MetadataUtils;
 import io.picsou.bench.compare.Spread;
 import io.picsou.bench.etcd.EtcdLoad;
 import io.picsou.bench.etcd.TimedWrites;
+import io.picsou.bench.workload.Payloads;
 import io.picsou.cli.Picsou;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.KafkaProcess;
@@ -21,10 +23,12 @@ import io.picsou.it.fixtures.TestFiles;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.EtcdRevision;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.SlowDisk;
 import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
+import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.testkit.ConnectWorkers;
 import io.picsou.testkit.Host;
 import io.picsou.testkit.Jvm;
@@ -42,7 +46,12 @@ import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -52,9 +61,9 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The measurements of a pair that scripts/benchmarks.sh runs, by default at a small size. They
- * print times, and assert only the data. {@code -Dpicsou.keys} sets the number of keys, {@code
- * -Dpicsou.seconds} how long the age is sampled, and {@code -Dpicsou.data} the servers' directory.
- * The members have slow disks, and the pair has the etcd user of docs/install.md.
+ * print times or sizes, and assert only the data. {@code -Dpicsou.keys} sets the number of keys,
+ * {@code -Dpicsou.seconds} how long clients write, and {@code -Dpicsou.data} the servers'
+ * directory. The members have slow disks, and the pair has the etcd user of docs/install.md.
  */
 @Tag("slow")
 @Tag("newer-etcd")
@@ -182,6 +191,69 @@ class PairSpeedIT {
       writes.verifyAfter(0);
     }
     assertHasAllKeys(b);
+  }
+
+  /**
+   * Client writes arrive at 100 per second, because the size of a batch affects its compression.
+   */
+  @Test
+  void topicGrowth() throws Exception {
+    startServers(3, "a.topic.sent=sent\nb.topic.received=received");
+    PairFixture.connect(pair, output -> {}, 0, "start", "a", "b");
+    printGrowth("random values of 500 B", PairSpeedIT::randomWrite);
+    printGrowth("Kubernetes history", PairSpeedIT::kubernetesWrite);
+  }
+
+  private static List<RequestOp> randomWrite(int number) {
+    ByteString value = ByteString.copyFrom(Payloads.random(500).of(number));
+    return List.of(Requests.put(EtcdClient.bytes("app/" + number), value));
+  }
+
+  private static List<RequestOp> kubernetesWrite(int number) {
+    return EtcdRevision.decode(Payloads.kubernetes().of(number)).operations().stream()
+        .map(
+            each -> Requests.putOrDelete(EtcdClient.bytes("app/").concat(each.key()), each.value()))
+        .toList();
+  }
+
+  private void printGrowth(String data, IntFunction<List<RequestOp>> write) throws Exception {
+    long sent = topicBytes("sent");
+    long received = topicBytes("received");
+    int writes = 100 * SECONDS;
+    double rate;
+    // One client alone would wait too long for each commit to keep the rate.
+    ScheduledExecutorService clients = Executors.newScheduledThreadPool(16);
+    try (EtcdClient primary = a.client(0);
+        EtcdClient standby = b.client(0)) {
+      List<Future<?>> commits = new ArrayList<>();
+      long start = System.nanoTime();
+      for (int number = 1; number <= writes; number++) {
+        List<RequestOp> operations = write.apply(number);
+        commits.add(
+            clients.schedule(() -> primary.txn(operations), 10L * number, TimeUnit.MILLISECONDS));
+      }
+      for (Future<?> commit : commits) {
+        commit.get();
+      }
+      rate = writes * 1e9 / (System.nanoTime() - start);
+      primary.put("app/end/" + data, "");
+      await().atMost(TIMEOUT).until(() -> standby.count("app/end/" + data) == 1);
+      assertThat(standby.count("app/")).isEqualTo(primary.count("app/"));
+    } finally {
+      clients.shutdownNow();
+    }
+    assertThat(topicBytes("received")).isGreaterThan(received);
+    System.out.printf(
+        Locale.ROOT,
+        "result: %s, %.0f writes/s: %d B per write at the primary, %d B at the standby%n",
+        data,
+        rate,
+        (topicBytes("sent") - sent) / writes,
+        (topicBytes("received") - received) / writes);
+  }
+
+  private long topicBytes(String topic) throws IOException {
+    return KafkaProcess.topicBytes(directory.resolve("kafka"), topic);
   }
 
   /** Starts etcd and a worker for each site, and one broker. Writes the pair file. */
