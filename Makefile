@@ -74,7 +74,7 @@ docs:                    ## rewrites the references of settings and commands fro
 	$(MVN) -q -pl integration-tests -am test -Dtest=ConfigurationDocTest,CommandsDocTest \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.docs.write=true
 
-charts:                  ## rewrites the charts and the table of claims from docs/results, which scripts/benchmarks.sh writes
+charts:                  ## rewrites the chart and the table of claims from docs/results, which scripts/benchmarks.sh writes
 	$(MVN) -q -pl tools/picsou-bench -am test -Dtest=PublishedResultsTest \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.docs.write=true
 

@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# benchmarks.sh [NAME...] runs the named measurements of docs/benchmarks.md, or all of them, which takes about three hours
-# on two CPUs. The name "claims" stands for all measurements of the paper's claims. Each one writes its command, the version
-# and its results to docs/results/NAME.txt. Those of picsou bench also write their rounds to NAME.json. A failed measurement
-# changes no file. At the end, the charts and the table of claims are generated again.
+# benchmarks.sh [NAME...] runs the named measurements of docs/benchmarks.md, or all published ones, which takes
+# about three hours on two CPUs. The name "claims" stands for all measurements of the paper's claims. Each one writes its
+# command, the version and its results to docs/results/NAME.txt. Those of picsou bench also write their rounds to NAME.json.
+# A failed measurement changes no file. At the end, the chart and the table of claims are generated again.
 #
 # It needs an idle Linux machine, and root for shaped networks. The servers keep up to 12 GB on the disk of
 # /var/tmp, or in /dev/shm if a measurement is about CPUs or links. $PICSOU_BENCH_DATA replaces both directories.
@@ -99,25 +99,29 @@ done
 define claim-cpu "$durable --strategies PICSOU,ATA --replicas 7 --bytes 1000000 --byzantine ack-inf --warmup 6 --seconds 20"
 define mirrormaker 'connect --systems PICSOU,PACKED,MIRRORMAKER --bytes 1000 --entries 600000 --warm-up 4 --rounds 3'
 define file-link 'files -Dpicsou.lines=500000 -Dpicsou.seconds=10'
-define copy-age 'pair copyAge -Dpicsou.keys=50000 -Dpicsou.seconds=30'
-define planned-switch 'pair plannedSwitch -Dpicsou.keys=200000'
+# The recorded history lasts for 34 s at 100 writes/s.
+define topic-growth 'pair topicGrowth -Dpicsou.seconds=30'
 define etcd "$etcd"
-define etcd-reversed "$etcd --systems MIRRORMAKER,PICSOU"
-define worker-loss-default-delay "$worker_loss --rebalance-delay-ms 300000"
 define worker-loss-no-delay "$worker_loss --rebalance-delay-ms 0"
 define long-line-cubic "$long_line --loss-percent 0.1"
-define long-line-bbr "$long_line --loss-percent 0.1 --congestion-control bbr"
 define long-line-no-loss "$long_line"
+
+[ $# -gt 0 ] || set -- "${names[@]}"
+
+# The manual does not publish the remaining measurements. They run only if they are named.
+define copy-age 'pair copyAge -Dpicsou.keys=50000 -Dpicsou.seconds=30'
+define planned-switch 'pair plannedSwitch -Dpicsou.keys=200000'
+define etcd-reversed "$etcd --systems MIRRORMAKER,PICSOU"
+define worker-loss-default-delay "$worker_loss --rebalance-delay-ms 300000"
+define long-line-bbr "$long_line --loss-percent 0.1 --congestion-control bbr"
 define sites-history-links "connect $all --source history $links --rounds 3"
 define sites-history-line "connect --source history $line --rounds 1"
 define sites-random-links "connect $all --bytes 1800 $links --warm-up 0 --rounds 1"
 define sites-random-line "connect --bytes 1800 $line --warm-up 0 --rounds 1"
+
+# In these, the receivers acknowledge from memory.
 define kafka-history "$kafka --source history"
 define kafka-random "$kafka --bytes 1800 --set batch.bytes=32768"
-
-[ $# -gt 0 ] || set -- "${names[@]}"
-
-# The manual does not publish these measurements, whose receivers acknowledge from memory. They run only if they are named.
 memory='compare --no-ceiling --strategies PICSOU,ATA'
 once="$memory --rounds 1 --warmup 15"
 for size in 100b:100 10kb:10000 1mb:1000000; do
