@@ -75,7 +75,7 @@ docs:                    ## rewrites the references of settings and commands fro
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.docs.write=true
 
 charts:                  ## rewrites the chart and the table of claims from docs/results, which scripts/benchmarks.sh writes
-	$(MVN) -q -pl tools/picsou-bench -am test -Dtest=PublishedResultsTest \
+	$(MVN) -q -pl tools/picsou-bench -am test -Dtest='PublishedResultsTest#*TheCommittedResults' \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.docs.write=true
 
 api:                     ## deprecated: members are no longer recorded, so this only checks the API, as make test does

@@ -99,7 +99,6 @@ done
 define claim-cpu "$durable --strategies PICSOU,ATA --replicas 7 --bytes 1000000 --byzantine ack-inf --warmup 6 --seconds 20"
 define mirrormaker 'connect --systems PICSOU,PACKED,MIRRORMAKER --bytes 1000 --entries 600000 --warm-up 4 --rounds 3'
 define file-link 'files -Dpicsou.lines=500000 -Dpicsou.seconds=10'
-# The recorded history lasts for 34 s at 100 writes/s.
 define topic-growth 'pair topicGrowth -Dpicsou.seconds=30'
 define etcd "$etcd"
 define worker-loss-no-delay "$worker_loss --rebalance-delay-ms 0"

@@ -198,6 +198,7 @@ class PairSpeedIT {
    */
   @Test
   void topicGrowth() throws Exception {
+    assertThat(SECONDS).as("picsou.seconds, which the recorded history limits").isBetween(1, 34);
     startServers(3, "a.topic.sent=sent\nb.topic.received=received");
     PairFixture.connect(pair, output -> {}, 0, "start", "a", "b");
     printGrowth("random values of 500 B", PairSpeedIT::randomWrite);

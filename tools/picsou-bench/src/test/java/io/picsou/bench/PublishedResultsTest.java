@@ -73,6 +73,15 @@ class PublishedResultsTest {
         page, CLAIMS.matcher(text).replaceFirst(Matcher.quoteReplacement(ClaimsTable.of(RESULTS))));
   }
 
+  @Test
+  void theReadmeCountsTheClaimsThatHold() throws IOException {
+    List<String> rows = ClaimsTable.of(RESULTS).lines().skip(2).toList();
+    long holding = rows.stream().filter(row -> row.endsWith("| Yes |")).count();
+
+    assertThat(Files.readString(DOCS.resolveSibling("README.md")))
+        .contains("%d of %d checks hold".formatted(holding, rows.size()));
+  }
+
   /** A table, or the paragraph before it, must state one release and link its raw results. */
   private static void assertOneReleasePerTable(String page, Path results) throws IOException {
     assertThat(page).containsPattern(TABLE);
