@@ -26,8 +26,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Many leases expire at once on a slow disk, so that etcd takes seconds to revoke them. */
+/**
+ * Many leases expire at once on a slow disk, so that etcd takes seconds to revoke them. etcd 3.4.23
+ * revokes them too quickly for such a backlog to form.
+ */
 @Tag("slow")
+@Tag("newer-etcd")
 class ExpiredLeasesIT {
   @TempDir private Path directory;
   private final List<String> output = new ArrayList<>();
