@@ -151,6 +151,10 @@ class GoldenRecordsIT {
     assertThat(directory.resolve("picsou.offsets"))
         .content()
         .contains("previous_inode", "fingerprint");
+    // The files got new inodes when they were copied, which an upgrade in place does not cause.
+    replaceInode("\"first\":1,\"inode\":", "source.txt.1");
+    replaceInode("\"previous_inode\":", "source.txt.1");
+    replaceInode("\"first\":4,\"inode\":", "source.txt");
     Files.delete(directory.resolve("source.txt.1"));
     Files.writeString(directory.resolve("source.txt"), "fourth\nfifth\n");
 
@@ -163,6 +167,13 @@ class GoldenRecordsIT {
       }
     }
     assertThat(copy).hasToString(Samples.TEXT + "fourth\nfifth\n");
+  }
+
+  private void replaceInode(String field, String file) throws IOException {
+    Path offsets = directory.resolve("picsou.offsets");
+    Object inode = Files.getAttribute(directory.resolve(file), "unix:ino");
+    Files.writeString(
+        offsets, Files.readString(offsets).replaceAll(field + "[1-9]\\d*", field + inode));
   }
 
   /** With another digest, an upgraded sink would take its own primary for another history. */
