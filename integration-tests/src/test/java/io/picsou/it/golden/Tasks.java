@@ -105,11 +105,10 @@ final class Tasks {
 
   /** Copies source.txt in a directory to copy.txt with {@code picsou run}. */
   static void copyText(Path directory) throws IOException {
-    copyText(directory, "", "", /* idleSeconds= */ 0.5);
+    copyText(directory, "", "");
   }
 
-  private static void copyText(
-      Path directory, String sourceSetting, String sinkSetting, double idleSeconds)
+  private static void copyText(Path directory, String sourceSetting, String sinkSetting)
       throws IOException {
     String source =
         """
@@ -132,7 +131,7 @@ final class Tasks {
             .formatted(directory.resolve("copy.txt"));
     String[] command = {
       "run",
-      "--until-idle=" + idleSeconds,
+      "--until-idle=0.5",
       "--offsets=" + directory.resolve("picsou.offsets"),
       Files.writeString(directory.resolve("source.properties"), source + sourceSetting).toString(),
       Files.writeString(directory.resolve("sink.properties"), sink + sinkSetting).toString()
@@ -142,12 +141,10 @@ final class Tasks {
 
   /** Copies source.txt and its rotated files to segments in the directory copy.txt. */
   static void copyRotatedText(Path directory) throws IOException {
-    // The source waits a second before it leaves a rotated file.
     copyText(
         directory,
         "file.rotated.pattern=" + directory.resolve("source.txt.*"),
-        "file.segment.bytes=16",
-        /* idleSeconds= */ 3);
+        "file.segment.bytes=16");
   }
 
   private static void apply(

@@ -198,6 +198,7 @@ public final class Pipeline implements AutoCloseable {
    */
   public boolean drained() {
     return outages().isEmpty()
+        && sources.stream().noneMatch(SourceWorker::hasBacklog)
         && sinks.stream().allMatch(sink -> sink.failed() || sink.drained())
         && (sinks.stream().anyMatch(Worker::failed)
             || sources.stream().allMatch(SourceWorker::drained));

@@ -49,6 +49,9 @@ final class SourceWorker extends Worker implements Replay.Source {
   /** How many records the task has returned, apart from the heartbeats at their end. */
   private volatile long required;
 
+  /** Whether the log had more than the last poll returned. The next poll may take long. */
+  private volatile boolean hasBacklog;
+
   private volatile String outage = "it has not answered yet";
 
   SourceWorker(
@@ -101,6 +104,7 @@ final class SourceWorker extends Worker implements Replay.Source {
       retries.succeeded();
       if (records == null || records.isEmpty()) {
         outage = task instanceof SourceHealth health ? health.outage() : null;
+        hasBacklog = false;
       }
       return records;
     } catch (RetriableException e) {
@@ -117,6 +121,7 @@ final class SourceWorker extends Worker implements Replay.Source {
       required = polled.get() + records.size();
     }
     handingOver = true;
+    hasBacklog = task instanceof SourceHealth health && health.hasBacklog();
     outage = null;
     try {
       return append(records, heartbeats);
@@ -230,6 +235,10 @@ final class SourceWorker extends Worker implements Replay.Source {
   /** How many of those are committed. */
   long committedRecords() {
     return committed.get();
+  }
+
+  boolean hasBacklog() {
+    return hasBacklog && !failed();
   }
 
   boolean drained() {

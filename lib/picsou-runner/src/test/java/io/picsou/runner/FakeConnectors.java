@@ -53,6 +53,11 @@ public final class FakeConnectors {
     /** The records of a source after this one are heartbeats. */
     public volatile long lastChange = Long.MAX_VALUE;
 
+    /**
+     * Until this is released, a source reports a backlog, and blocks in the poll after its limit.
+     */
+    public volatile CountDownLatch slowRead = new CountDownLatch(0);
+
     public volatile boolean repeatable = true;
     public volatile boolean stopped;
     public volatile SinkTaskContext context;
@@ -134,6 +139,9 @@ public final class FakeConnectors {
     @Override
     public List<SourceRecord> poll() throws InterruptedException {
       probe.awake.await();
+      if (last == probe.limit) {
+        probe.slowRead.await();
+      }
       if (probe.fatal != null) {
         throw probe.fatal;
       }
@@ -153,6 +161,11 @@ public final class FakeConnectors {
     @Override
     public String outage() {
       return probe.outage;
+    }
+
+    @Override
+    public boolean hasBacklog() {
+      return probe.slowRead.getCount() > 0;
     }
 
     @Override

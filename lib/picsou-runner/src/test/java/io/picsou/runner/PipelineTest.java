@@ -80,6 +80,17 @@ class PipelineTest {
   }
 
   @Test
+  void isNotDrainedDuringASlowReadOfABacklog() {
+    probe("source").limit = RECORDS;
+    probe("source").slowRead = new CountDownLatch(1);
+    start(source("source", "t"), sink("sink", "t"));
+    await().until(() -> pipeline.progress().stream().allMatch(each -> each.confirmed() == RECORDS));
+    assertThat(pipeline.drained()).isFalse();
+    probe("source").slowRead.countDown();
+    await().until(pipeline::drained);
+  }
+
+  @Test
   void commitsARecordOnlyAfterEverySinkHasConfirmedIt() {
     Probe slow = probe("slow");
     slow.safe = 15;

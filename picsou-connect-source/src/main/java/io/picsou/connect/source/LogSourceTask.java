@@ -171,6 +171,11 @@ abstract class LogSourceTask extends ReplicaSourceTask {
     return outage == null && lag > 0 ? lag + " entries have not arrived yet" : outage;
   }
 
+  @Override
+  public final boolean hasBacklog() {
+    return remainder != null || hasUnreadEntries();
+  }
+
   /** Returns the next frame, with at most {@code maxRecords} entries, or null. */
   private Frame next(CommittedLogReader current, Duration timeout) throws InterruptedException {
     Frame frame = remainder == null ? read(current, timeout) : remainder;

@@ -168,6 +168,23 @@ class RunCommandTest {
         .contains("absent cannot read its log: log " + log + " does not exist yet");
   }
 
+  @Test
+  void theWaitAtARotationIsNotIdle() throws IOException {
+    file("app.log.1", "old");
+    Path source =
+        file(
+            "file.properties",
+            "name=rotated",
+            "connector.class=io.picsou.connect.source.FileSourceConnector",
+            "topic=t",
+            "rsm.id=a",
+            "file.format=lines",
+            "file.path=" + file("app.log", "new"),
+            "file.rotated.pattern=" + directory.resolve("app.log.*"));
+    assertThat(run(source, fileSink("copy.log", "file.format=lines"), "--until-idle=0.1")).isZero();
+    assertThat(directory.resolve("copy.log")).hasContent("old\nnew\n");
+  }
+
   private Path fileSink(String path, String setting) throws IOException {
     return file(
         "copy.properties",

@@ -11,6 +11,14 @@ public interface SourceHealth {
    */
   String outage();
 
+  /**
+   * Returns whether the log is known to have data after the records of the last {@code poll}. Only
+   * the polling thread may call this method.
+   */
+  default boolean hasBacklog() {
+    return false;
+  }
+
   /** Whether a second task can read the log from its beginning while this one runs. */
   default boolean isRepeatable() {
     return true;

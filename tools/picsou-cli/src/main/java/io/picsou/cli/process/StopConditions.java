@@ -129,7 +129,9 @@ public final class StopConditions {
         unfinished.add(connector.connector() + " has " + left + " records that are not confirmed");
       }
     }
-    return String.join("; ", unfinished);
+    return unfinished.isEmpty()
+        ? "a source is still reading its log"
+        : String.join("; ", unfinished);
   }
 
   /** Returns whether a limit is reached. A null limit is an option that is not set. */
