@@ -10,13 +10,13 @@ import io.picsou.connect.sink.internal.link.StallMonitor;
 import io.picsou.connect.sink.internal.topic.Gap;
 import io.picsou.connect.sink.internal.topic.GapTimer;
 import io.picsou.connect.sink.internal.topic.KnownPosition;
+import io.picsou.connect.sink.internal.topic.Lookback;
 import io.picsou.connect.sink.internal.topic.PartitionCursor;
 import io.picsou.connect.sink.internal.topic.RecordDecoder;
 import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.internal.AckQuorum;
 import io.picsou.core.strategy.Strategy;
-import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.internal.metrics.MetricRegistration;
 import io.picsou.transport.internal.metrics.PositionMetrics;
@@ -87,9 +87,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
   private long lastSnapshot;
 
   private LogContinuity continuity;
-
-  /** The offset of the first record, if the task has gone back to read earlier ones, or else 0. */
-  private long startOffset;
+  private Lookback lookback;
 
   /** Why the partition is no longer read, or null. */
   private String anotherLog;
@@ -134,7 +132,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
     gapTimer.reset();
     replay = null;
     continuity = new LogContinuity();
-    startOffset = 0;
+    lookback = new Lookback(LogContinuity.LOOKBACK_RECORDS, nanoTime);
     anotherLog = null;
   }
 
@@ -158,7 +156,10 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
         begin(knownSequence);
       } else {
         taskMetrics.idle();
-        if (startOffset == 0) {
+        if (lookback.hasBegun()) {
+          lookback.checkTimeout(consumer);
+          context.timeout(POLL_TIMEOUT.toMillis());
+        } else {
           consumer.rewindIdle(0);
         }
       }
@@ -171,16 +172,16 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
 
   private void enqueue(Collection<SinkRecord> records) throws InterruptedException {
     for (SinkRecord record : records) {
-      Frame frame = decoder.toFrame(record);
-      LogFingerprint fingerprint = fingerprint(record);
-      if (head == null && beginsLookback(record, fingerprint)) {
+      long offset = record.originalKafkaOffset();
+      if (head == null && needsLookback(record) && lookback.seeksAt(offset, consumer)) {
         return;
       }
-      if (head == null && record.originalKafkaOffset() < startOffset) {
-        continuity.addEarlier(frame, fingerprint);
+      if (head == null && lookback.isEarlier(offset)) {
+        addEarlier(record);
         continue;
       }
-      String difference = continuity.add(frame, fingerprint);
+      Frame frame = decoder.toFrame(record);
+      String difference = continuity.add(frame, fingerprint(record));
       if (difference != null) {
         onAnotherLog(record, difference);
         break;
@@ -206,17 +207,19 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
   }
 
   /**
-   * Seeks back from the first record of a log file, because only the records before it show whether
-   * it continues the same log. In {@code picsou run}, those would come from the new file too.
+   * Only the records before the first one of a log file show whether it continues the same log. In
+   * {@code picsou run}, those would come from the new file too.
    */
-  private boolean beginsLookback(SinkRecord first, LogFingerprint fingerprint) {
-    long offset = first.originalKafkaOffset();
-    if (startOffset > 0 || offset == 0 || fingerprint.length() == 0 || isEmbedded) {
-      return false;
+  private boolean needsLookback(SinkRecord record) {
+    return lookback.hasBegun() || (!isEmbedded && fingerprint(record).length() > 0);
+  }
+
+  private void addEarlier(SinkRecord record) {
+    try {
+      continuity.addEarlier(decoder.toFrame(record), fingerprint(record));
+    } catch (ConnectException e) {
+      LOG.debug("Ignoring an invalid record that the committed offset has already passed", e);
     }
-    startOffset = offset;
-    consumer.seek(Math.max(0, offset - LogContinuity.LOOKBACK_RECORDS));
-    return true;
   }
 
   private void onAnotherLog(SinkRecord record, String difference) {

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.connect.sink.internal.topic.Lookback;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
@@ -16,6 +17,8 @@ import java.util.Random;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A partition repeats sequence numbers, because a source without an offset has read a file. */
 class AnotherLogTest {
@@ -43,12 +46,13 @@ class AnotherLogTest {
               "picsou.replica.id", "0"));
   private final FakeWorker worker = new FakeWorker();
   private FakeSender sender;
+  private long now;
 
   private void startSender(boolean sharesConnector) {
     sender = new FakeSender();
     worker.run(
         new PicsouSinkTask(
-            (link, quorum, after) -> sender.openedAt(after), () -> 0, sharesConnector),
+            (link, quorum, after) -> sender.openedAt(after), () -> now, sharesConnector),
         settings);
   }
 
@@ -112,6 +116,56 @@ class AnotherLogTest {
     sendAndCommit(10);
     assertThat(sender.offered).isEqualTo(1_600);
     assertThat(worker.committed).isEqualTo(3_100);
+  }
+
+  @Test
+  void aSkippedRecordBeforeThePositionDoesNotStopARestart() {
+    append(Log.ORDERS, 1, 100);
+    worker.appendStray();
+    append(Log.ORDERS, 101, 200);
+    worker.committed = 101;
+
+    startSender(false);
+    sendAndCommit(4);
+    assertThat(sender.offered).isEqualTo(200);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, false", "0, true", "5, false", "5, true", "63, false"})
+  void aConsumerThatResetsToTheLatestOffsetSkipsNoRecord(long retained, boolean grows) {
+    append(Log.ORDERS, 1, 200);
+    worker.committed = 100;
+    worker.topic.headMap(100 - retained).clear();
+    worker.resetsToLatest = true;
+
+    startSender(false);
+    for (int step = 1; step <= 20; step++) {
+      if (grows) {
+        append(Log.ORDERS, 200 + step, 200 + step);
+      } else {
+        now += Lookback.TIMEOUT.toNanos();
+      }
+      sendAndCommit(1);
+    }
+    assertThat(sender.after).isEqualTo(100);
+    assertThat(sender.offered).isEqualTo(grows ? 220 : 200);
+  }
+
+  @Test
+  void anOutageOfKafkaDoesNotHideTheOldLog() {
+    append(Log.ORDERS, 1, 100);
+    append(Log.INVOICES, 1, 300);
+    worker.committed = 100;
+    startSender(false);
+    worker.round();
+
+    worker.silent = true;
+    for (int step = 0; step < 20; step++) {
+      now += Lookback.TIMEOUT.toNanos();
+      sendAndCommit(1);
+    }
+    worker.silent = false;
+    assertThatThrownBy(() -> sendAndCommit(3)).hasMessageContaining("belongs to another log");
   }
 
   @Test

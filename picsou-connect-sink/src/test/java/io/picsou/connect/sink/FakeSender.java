@@ -21,6 +21,7 @@ final class FakeSender implements Sender {
 
   long window = Long.MAX_VALUE;
   long queue;
+  long after;
   long offered;
   long quacked;
   long wanted;
@@ -36,6 +37,7 @@ final class FakeSender implements Sender {
   LogFingerprint fingerprint = LogFingerprint.UNKNOWN;
 
   FakeSender openedAt(long after) {
+    this.after = after;
     offered = after;
     quacked = after;
     closed = false;

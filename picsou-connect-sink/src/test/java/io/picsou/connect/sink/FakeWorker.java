@@ -53,6 +53,11 @@ public final class FakeWorker implements SinkTaskContext {
    */
   boolean silent;
 
+  /**
+   * Whether a position that is out of range moves to the end of the topic, and not to its start.
+   */
+  boolean resetsToLatest;
+
   private double lag;
   long position;
   long committed;
@@ -156,8 +161,7 @@ public final class FakeWorker implements SinkTaskContext {
     List<SinkRecord> records = new ArrayList<>();
     if (!paused && !silent) {
       if (!topic.isEmpty() && (position < topic.firstKey() || position > topic.lastKey() + 1)) {
-        // Out of range: reset to the earliest.
-        position = topic.firstKey();
+        position = resetsToLatest ? topic.lastKey() + 1 : topic.firstKey();
       }
       topic.tailMap(position).values().stream().limit(batch).forEach(records::add);
       lag = topic.tailMap(position).size() - records.size();
