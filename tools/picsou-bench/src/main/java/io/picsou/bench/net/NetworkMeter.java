@@ -77,17 +77,27 @@ public final class NetworkMeter implements AutoCloseable {
   }
 
   /**
-   * Each host sends to the next one in its region, so that all NICs are saturated in both
-   * directions.
+   * Each host sends to the next one in its region, but not while it receives. TCP's acknowledgments
+   * would otherwise wait in its full queue, and slow down the incoming stream.
    */
   private Spread nics() throws IOException {
-    List<Stream> ring = new ArrayList<>();
+    if (network.shape().nicMbit() == 0) {
+      return null;
+    }
+    List<List<Stream>> rounds = List.of(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
     for (List<ProbeProcess> probes : regions) {
-      for (int i = 0; i < probes.size() && probes.size() > 1; i++) {
-        ring.add(new Stream(probes.get(i), List.of(probes.get((i + 1) % probes.size()))));
+      for (int from = 0; from < probes.size() && probes.size() > 1; from++) {
+        int to = (from + 1) % probes.size();
+        // In a ring of an odd size, the last host needs a round of its own.
+        int round = from % 2 == to % 2 ? 2 : from % 2;
+        rounds.get(round).add(new Stream(probes.get(from), List.of(probes.get(to))));
       }
     }
-    return network.shape().nicMbit() == 0 ? null : Spread.of(send(ring));
+    List<Double> rates = new ArrayList<>();
+    for (List<Stream> round : rounds) {
+      rates.addAll(send(round));
+    }
+    return Spread.of(rates);
   }
 
   private static Spread pairs(List<ProbeProcess> near, List<ProbeProcess> far) throws IOException {
