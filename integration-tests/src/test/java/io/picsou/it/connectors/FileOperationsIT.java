@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewPartitions;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.Tag;
@@ -93,6 +94,47 @@ class FileOperationsIT extends FileLinks {
       }
     }
     return text.toString();
+  }
+
+  @Test
+  void aSenderResumesAfterRetentionIfItsConsumerResetsToTheLatestOffset() throws Exception {
+    append("bids", 1, 1_000);
+    register("bids", ROLES, Map.of("records.packed", "false"));
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", kafka.bootstrap()))) {
+      await()
+          .atMost(TIMEOUT)
+          .until(() -> committed(admin, "bids-2-sender").equals(List.of(1_000L, 1_000L, 1_000L)));
+      worker.rest().delete("bids-2-sender");
+      await().atMost(TIMEOUT).until(() -> hasLeftItsGroup(admin, "bids-2-sender"));
+      append("bids", 1_001, 1_100);
+      for (int replica = 0; replica < 3; replica++) {
+        TopicPartition partition = new TopicPartition("bids-a", replica);
+        await().atMost(TIMEOUT).until(() -> endOffset(admin, partition) == 1_100);
+        // This leaves fewer records before its position than a restarted sender reads.
+        admin.deleteRecords(Map.of(partition, RecordsToDelete.beforeOffset(950))).all().get();
+      }
+    }
+
+    change("bids-2-sender", "consumer.override.auto.offset.reset", "latest");
+    awaitCopies("bids", 1_100);
+  }
+
+  private static List<Long> committed(Admin admin, String sink) throws Exception {
+    var offsets = admin.listConsumerGroupOffsets("connect-" + sink).partitionsToOffsetAndMetadata();
+    return offsets.get().values().stream().map(each -> each.offset()).toList();
+  }
+
+  private static boolean hasLeftItsGroup(Admin admin, String sink) throws Exception {
+    String group = "connect-" + sink;
+    return admin.describeConsumerGroups(List.of(group)).all().get().get(group).members().isEmpty();
+  }
+
+  private static long endOffset(Admin admin, TopicPartition partition) throws Exception {
+    return admin
+        .listOffsets(Map.of(partition, OffsetSpec.latest()))
+        .partitionResult(partition)
+        .get()
+        .offset();
   }
 
   @Test
