@@ -12,10 +12,10 @@ find {.,lib,tools}/*/src/test/java -name '*Test.java' -o -name '*IT.java' | sort
     lib/picsou-common/* | lib/picsou-core/* | lib/picsou-strategies/* | lib/picsou-transport/*) subject=protocol ;;
     tools/picsou-sim/* | */SimulatedClaimsTest.java) subject=protocol ;;
     tools/picsou-bench/* | kafka-baseline-shim/* | */KafkaBaselineIT.java | */PairSpeedIT.java | */FileLinkCostIT.java) subject=bench ;;
-    */it/life/*) subject=life-cycle ;;
+    */it/life/* | */it/failover/*) subject=life-cycle ;;
     */it/release/* | */it/upgrade/* | */it/golden/* | */it/docs/* | */it/rules/* | */it/pair/Production*) subject=release ;;
     tools/picsou-testcontainers/* | */cli/LauncherIT.java | */cli/DemoIT.java | */cli/*ExamplesIT.java) subject=release ;;
-    lib/picsou-pair/* | */cli/connect/* | */it/pair/* | */it/failover/*) subject=pair ;;
+    lib/picsou-pair/* | */cli/connect/* | */it/pair/*) subject=pair ;;
     lib/picsou-etcd* | tools/picsou-cli/*) subject=etcd ;;
     picsou-connect-* | lib/picsou-connect-config/* | lib/picsou-log/* | lib/picsou-chains/* | lib/picsou-runner/*) subject=connect ;;
     lib/picsou-testkit/* | integration-tests/*) subject=connect ;;
