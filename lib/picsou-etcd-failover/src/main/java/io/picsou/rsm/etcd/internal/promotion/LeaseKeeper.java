@@ -64,7 +64,7 @@ final class LeaseKeeper implements AutoCloseable {
   /**
    * Contacts etcd only when a lease is due.
    *
-   * @param timeout how long to wait for the next revocation of an expired lease
+   * @param timeout how long to wait for a renewal, or for the next revocation of an expired lease
    */
   LeaseKeeper(EtcdConfig standby, Duration timeout, ProgressListener progress) {
     this.timeout = timeout;
@@ -130,15 +130,26 @@ final class LeaseKeeper implements AutoCloseable {
                     .thenComparingLong(Lease::renewedNanos))
             .toList();
     for (List<Lease> window : Lists.partition(longestFirst, RENEWALS_AT_ONCE)) {
-      long now = System.nanoTime();
-      renew(
-          new LeaseClient(etcd),
-          window.stream()
-              .map(each -> leases.get(each.id()))
-              .filter(each -> each != null && each.hasUsed(REFRESH_SHARE, now))
-              .map(Lease::id)
-              .toList());
+      long began = System.nanoTime();
+      List<Long> due = needingRefresh(Lists.transform(window, Lease::id));
+      while (!due.isEmpty()) {
+        due = needingRefresh(renew(new LeaseClient(etcd), due));
+        if (!due.isEmpty() && System.nanoTime() - began > timeout.toNanos()) {
+          throw new UnansweredException(
+              "etcd has not renewed %s within %s s"
+                  .formatted(Plural.count(due.size(), "restored lease"), timeout.toSeconds()));
+        }
+      }
     }
+  }
+
+  private List<Long> needingRefresh(List<Long> ids) {
+    long now = System.nanoTime();
+    return ids.stream()
+        .map(leases::get)
+        .filter(each -> each != null && each.hasUsed(REFRESH_SHARE, now))
+        .map(Lease::id)
+        .toList();
   }
 
   private void keepAlive() {
@@ -173,7 +184,10 @@ final class LeaseKeeper implements AutoCloseable {
     }
   }
 
-  private void renew(LeaseClient client, List<Long> ids) throws InterruptedException {
+  /**
+   * Returns the leases whose renewals got no prompt response, and which it has looked up instead.
+   */
+  private List<Long> renew(LeaseClient client, List<Long> ids) throws InterruptedException {
     long sent = System.nanoTime();
     Map<Long, Long> ttls = ids.isEmpty() ? Map.of() : client.renew(ids);
     ttls.forEach((id, ttl) -> update(id, ttl, ttl, sent));
@@ -181,6 +195,7 @@ final class LeaseKeeper implements AutoCloseable {
     for (List<Long> window : Lists.partition(unanswered, KvClient.MAX_IN_FLIGHT)) {
       lookUp(client, window);
     }
+    return unanswered;
   }
 
   /** Unlike a renewal, a lookup does not wait for the revocation of an expired lease. */
