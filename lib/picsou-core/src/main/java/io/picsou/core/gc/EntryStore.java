@@ -27,7 +27,7 @@ public final class EntryStore {
 
   /**
    * The replica that supplied each waiting frame, by the frame's first sequence number. The value
-   * is null if the strategy does not track it.
+   * is null if the strategy does not track it, or after {@link #forgetOrigin}.
    */
   private final Map<Long, Peer> origins = new HashMap<>();
 
@@ -223,12 +223,17 @@ public final class EntryStore {
     Peer origin = null;
     for (Frame part : parts(first, last, Long.MAX_VALUE)) {
       Peer next = origins.get(waiting.floorKey(part.first()));
-      if (origin != null && !origin.equals(next)) {
+      if (next == null || (origin != null && !origin.equals(next))) {
         return null;
       }
       origin = next;
     }
     return nextMissing(first) > last ? origin : null;
+  }
+
+  /** Keeps the waiting entries that a replica has supplied, but no longer attributes them to it. */
+  public void forgetOrigin(Peer replica) {
+    origins.replaceAll((first, origin) -> replica.equals(origin) ? null : origin);
   }
 
   public long delivered() {

@@ -160,6 +160,10 @@ final class ReceiverVouching {
     if (mayBeSettled || needsVouching() != (tally != null)) {
       reset(link);
       output.onStoreChanged();
+    } else if (tally != null) {
+      // Its unverified entries and digests may come from the log that it had before.
+      store.forgetOrigin(peer);
+      tally.onReconnected(peer.replica());
     }
   }
 

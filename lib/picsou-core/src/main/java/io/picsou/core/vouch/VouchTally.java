@@ -48,8 +48,12 @@ public final class VouchTally {
     void onDissent(int sender, long sequence);
   }
 
-  /** A digest of some entries, and the replicas that vouch for it. */
-  private record Claim(Message.Run vouched, BitSet voters) {}
+  /**
+   * A digest of some entries, and the replicas that vouch for it.
+   *
+   * @param currentSenders the senders among the voters that have not reconnected since they voted
+   */
+  private record Claim(Message.Run vouched, BitSet voters, BitSet currentSenders) {}
 
   /**
    * The state of all digests that start at the same entry. A run can grow, so they may end at
@@ -150,26 +154,50 @@ public final class VouchTally {
     Run run = runs.computeIfAbsent(vouched.first(), Run::new);
     List<Claim> claimed = run.claims(vouched.last());
     boolean isOld = vouched.last() <= run.verifiedUpTo() || run.agreed.containsKey(vouched.last());
-    if (isOld || claimed.stream().anyMatch(each -> each.voters.get(voter))) {
+    if (isOld) {
       return;
+    }
+    Claim earlier = claimed.stream().filter(each -> each.voters.get(voter)).findAny().orElse(null);
+    if (earlier != null) {
+      if (voter >= senders || earlier.currentSenders.get(voter)) {
+        return;
+      }
+      withdraw(voter, earlier, run);
     }
     Claim claim =
         claimed.stream()
             .filter(each -> Arrays.equals(each.vouched.digest(), vouched.digest()))
             .findFirst()
-            .orElseGet(() -> new Claim(vouched, new BitSet()));
+            .orElseGet(() -> new Claim(vouched, new BitSet(), new BitSet()));
     if (claim.voters.isEmpty()) {
       run.claims.add(claim);
     }
     claim.voters.set(voter);
+    claim.currentSenders.set(voter, voter < senders);
     claims[voter]++;
     if (isEnough(claim.voters)) {
       run.agreed.put(vouched.last(), vouched);
       dissent.onAgreed(vouched);
       for (Claim each : run.claims(vouched.last())) {
-        each.voters.get(0, senders).stream().forEach(id -> dissent.check(id, each.vouched));
+        each.currentSenders.stream().forEach(id -> dissent.check(id, each.vouched));
       }
       check(run);
+    }
+  }
+
+  private void withdraw(int voter, Claim claim, Run run) {
+    claim.voters.clear(voter);
+    claims[voter]--;
+    run.claims.removeIf(each -> each.voters.isEmpty());
+  }
+
+  /**
+   * Records that a sender has reconnected, so its log may have been repaired. Its pending votes
+   * still count, but they no longer show that its log differs, and it may replace them.
+   */
+  public void onReconnected(int sender) {
+    for (Run run : runs.values()) {
+      run.claims.forEach(each -> each.currentSenders.clear(sender));
     }
   }
 
@@ -208,7 +236,7 @@ public final class VouchTally {
     }
     List<BitSet> camps =
         run.claims(next).stream()
-            .map(each -> each.voters.get(0, senders))
+            .map(Claim::currentSenders)
             .filter(voters -> !voters.isEmpty())
             .toList();
     return camps.size() < 2
