@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.failover;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
@@ -10,6 +11,7 @@ import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.client.MemberMetrics;
 import io.picsou.rsm.etcd.internal.failover.CopyVerifier.Status;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.scan.ProgressListener;
@@ -96,6 +98,17 @@ class ComparisonsIT {
     }
   }
 
+  /** etcd synchronizes new watches every 100 ms. A compaction before that cancels them. */
+  private static void awaitSynchronizedWatch(EtcdCluster cluster) {
+    EtcdConfig config = EtcdConfig.of(Map.of(EtcdConfig.ENDPOINTS, cluster.endpoints()));
+    await()
+        .until(
+            () -> MemberMetrics.read(config, cluster.endpoint(0)),
+            metrics ->
+                metrics.gauge("etcd_debugging_mvcc_watcher_total") > 0
+                    && metrics.gauge("etcd_debugging_mvcc_slow_watcher_total") == 0);
+  }
+
   @Test
   void aVerificationVisitsEachKeyOnce() throws InterruptedException {
     CopyVerifier verifier =
@@ -144,8 +157,15 @@ class ComparisonsIT {
   @Test
   void aPreparedSwitchFindsEveryDifferenceWithoutAScan() throws InterruptedException {
     atA.put("in/k0", "differs from the start");
-    try (LiveComparison live =
-        new LiveComparison(site(a), site(b), (activity, done, total) -> compactOften())) {
+    ProgressListener compactDuringTheScan =
+        (activity, done, total) -> {
+          if (visits == 0) {
+            awaitSynchronizedWatch(a);
+            awaitSynchronizedWatch(b);
+          }
+          compactOften();
+        };
+    try (LiveComparison live = new LiveComparison(site(a), site(b), compactDuringTheScan)) {
       assertThat(live.prepare()).isTrue();
       visits = 0;
       Random random = new Random(1);

@@ -33,6 +33,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("newer-etcd")
 class ExpiredLeasesIT {
+  private static final Duration TTL = Duration.ofSeconds(2);
+
   @TempDir private Path directory;
   private final List<String> output = new ArrayList<>();
   private EtcdCluster cluster;
@@ -52,13 +54,13 @@ class ExpiredLeasesIT {
     cluster.close();
   }
 
-  /** Grants leases of two seconds, and returns when the first one is revoked. */
+  /** Grants short leases, and returns when all have expired, and etcd has begun to revoke them. */
   private List<Long> expire(int count) throws InterruptedException {
     List<Long> ids = LongStream.rangeClosed(1, count).boxed().toList();
     for (List<Long> window : Lists.partition(ids, KvClient.MAX_IN_FLIGHT)) {
-      new LeaseClient(etcd).grant(Maps.toMap(window, id -> 2L));
+      new LeaseClient(etcd).grant(Maps.toMap(window, id -> TTL.toSeconds()));
     }
-    await().until(() -> metric("etcd_debugging_lease_revoked_total") > 0);
+    await().pollDelay(TTL).until(() -> metric("etcd_debugging_lease_revoked_total") > 0);
     return ids;
   }
 
