@@ -90,6 +90,9 @@
     <junit.version>5.13.4</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <awaitility.version>4.3.0</awaitility.version>
+    <!-- Tests let these two rotate a log. -->
+    <logback.version>1.5.38</logback.version>
+    <log4j.version>2.25.5</log4j.version>
     <jna.version>5.18.1</jna.version>
     <!-- From 1.10 on, its terms discourage use by AI agents. Releases after 1.10 need JDK 21. -->
     <jqwik.version>1.9.3</jqwik.version>

@@ -7,7 +7,10 @@ import io.picsou.connect.config.SettingsGroup;
 import io.picsou.connect.config.internal.RsmReplicas;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.file.FileConfig;
+import io.picsou.rsm.internal.RotatedPattern;
 import java.util.Set;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigException;
 
 /** Reads a log or a text file, follows it as it grows, and writes one record for each entry. */
 public final class FileSourceConnector extends AbstractSourceConnector {
@@ -23,17 +26,38 @@ public final class FileSourceConnector extends AbstractSourceConnector {
               OffsetFormat::isNonNegativeInteger)
           .and(
               "fingerprint",
-              value -> value instanceof String text && text.matches("x([0-9a-f]{2})*"));
+              value -> value instanceof String text && text.matches("x([0-9a-f]{2})*"))
+          .and("file", value -> value instanceof String name && name.matches("[^\\x00]+"))
+          .and(
+              "line",
+              value ->
+                  OffsetFormat.isNonNegativeInteger(value) && ((Number) value).longValue() > 0);
 
   static final ConnectorSettings SETTINGS =
       ConnectorSettings.of(
-          RecordSettings.source(),
-          RsmSettings.source(),
-          RsmReplicas.source(),
-          new SettingsGroup("Log file", FileConfig.readerSettings(), FileConfig::checkReader));
+              RecordSettings.source(),
+              RsmSettings.source(),
+              RsmReplicas.source(),
+              new SettingsGroup("Log file", FileConfig.readerSettings(), FileConfig::checkReader))
+          .alsoValidating(
+              new SettingsGroup(
+                  "Rotation", FileConfig.readerSettings(), FileSourceConnector::checkPattern));
 
   /** Called by the worker. */
   public FileSourceConnector() {
     super(SETTINGS, FileSourceTask.class, OFFSETS);
+  }
+
+  private static void checkPattern(AbstractConfig config) {
+    String pattern = config.getString(RotatedPattern.SETTING);
+    if (pattern.isEmpty()) {
+      return;
+    }
+    String replicas = config.originalsStrings().getOrDefault(RsmReplicas.SETTING, "1").trim();
+    RotatedPattern.findMistake(pattern, config.getString(FileConfig.PATH), !replicas.equals("1"))
+        .ifPresent(
+            mistake -> {
+              throw new ConfigException(RotatedPattern.SETTING, pattern, mistake);
+            });
   }
 }

@@ -35,6 +35,33 @@ class SourceConnectorTest {
   }
 
   @ParameterizedTest
+  @CsvSource({
+    "/tmp/a-?.log*, add {replica}",
+    "a-{replica}.log*, needs its directory",
+    "~/a-{replica}.log*, is not expanded",
+    "/tmp, names a directory",
+    "/tmp/{replica}/old/, names a directory",
+    "/tmp/a-{replica}-%i.log, write * for",
+    "/tmp/a-{replica}.log, add *",
+    "/tmp/a-{replica}.log.old, add *"
+  })
+  void aPatternThatCannotWorkIsRefusedButAnExistingConnectorStarts(String pattern, String advice) {
+    Map<String, String> settings = new HashMap<>();
+    settings.put("rsm.replicas", "3");
+    settings.put("tasks.max", "3");
+    settings.put("file.format", "lines");
+    settings.put("file.path", "/tmp/a-{replica}.log");
+    settings.put("file.rotated.pattern", "/tmp/a-{replica}.log*");
+    assertThat(errors("file", settings)).isEmpty();
+
+    settings.put("file.rotated.pattern", pattern);
+    assertThat(errors("file", settings).toString()).contains("file.rotated.pattern", advice);
+    SourceConnector connector = connector("file");
+    connector.start(with("file", settings));
+    assertThat(connector.taskConfigs(3)).hasSize(3);
+  }
+
+  @ParameterizedTest
   @CsvSource({"etcd", "file", "picsou"})
   void acceptsGoodSettingsAndRunsOneTask(String kind) {
     SourceConnector connector = connector(kind);

@@ -34,9 +34,12 @@ public final class ConnectorSettings {
 
   private final List<SettingsGroup> groups;
   private final List<String> guarded;
+  private final List<SettingsGroup> validationOnly;
   private final ConfigDef definition = new ConfigDef();
 
-  private ConnectorSettings(List<SettingsGroup> groups, List<String> guarded) {
+  private ConnectorSettings(
+      List<SettingsGroup> groups, List<String> guarded, List<SettingsGroup> validationOnly) {
+    this.validationOnly = validationOnly;
     this.guarded = guarded;
     this.groups = groups;
     groups.forEach(this::addAll);
@@ -44,7 +47,7 @@ public final class ConnectorSettings {
 
   /** Combines groups, which are displayed in this order. They must not share a key. */
   public static ConnectorSettings of(SettingsGroup... groups) {
-    return new ConnectorSettings(List.of(groups), List.of());
+    return new ConnectorSettings(List.of(groups), List.of(), List.of());
   }
 
   /**
@@ -53,7 +56,15 @@ public final class ConnectorSettings {
    * connector still starts.
    */
   public ConnectorSettings refusingTyposOf(String... names) {
-    return new ConnectorSettings(groups, List.of(names));
+    return new ConnectorSettings(groups, List.of(names), validationOnly);
+  }
+
+  /**
+   * Returns settings whose validation also applies the rules of this group, once its keys have
+   * passed all other rules. An existing connector still starts.
+   */
+  public ConnectorSettings alsoValidating(SettingsGroup group) {
+    return new ConnectorSettings(groups, guarded, List.of(group));
   }
 
   /** Returns all keys. Missing groups, orders, widths and display names are filled in. */
@@ -111,6 +122,13 @@ public final class ConnectorSettings {
       RuleErrors.find(group, settings, invalid(group, values))
           .forEach(
               (key, message) -> value(values, settings, reportedAt(key)).addErrorMessage(message));
+    }
+    for (SettingsGroup group : validationOnly) {
+      if (invalid(group, values).isEmpty()) {
+        RuleErrors.find(group, settings, List.of()).entrySet().stream()
+            .filter(error -> !starting.getAsBoolean())
+            .forEach(error -> values.get(error.getKey()).addErrorMessage(error.getValue()));
+      }
     }
     settings.forEach((key, value) -> refuseUnresolvedSecret(values.get(key), value));
     Map<String, String> unknown = UnknownSettings.find(definition.names(), settings.keySet());

@@ -19,6 +19,11 @@ interface Disk {
 
   FileChannel open(Path file, OpenOption... options) throws IOException;
 
+  /** Returns the type of a file's file system, such as ext4 or nfs4. */
+  default String fileSystemType(Path file) throws IOException {
+    return Files.getFileStore(file).type();
+  }
+
   /** Prepares the existing files of a log, once its writer holds the lock. */
   default void adopt(Path log) throws IOException {}
 

@@ -4,6 +4,7 @@ import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.internal.FileOffset;
 import io.picsou.rsm.internal.ResumableFileReader;
+import io.picsou.rsm.internal.RotatedPattern;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -24,7 +25,7 @@ public final class FileConfig {
   public static final String PATH = "file.path";
 
   public static final String FORMAT = "file.format";
-  private static final String ROTATED = "file.rotated.pattern";
+  private static final String ROTATED = RotatedPattern.SETTING;
   private static final String SEGMENT_BYTES = "file.segment.bytes";
 
   private final AbstractConfig config;
@@ -55,8 +56,8 @@ public final class FileConfig {
             "",
             Importance.MEDIUM,
             "The files to which a text file is renamed when it is rotated, as a path whose last part is"
-                + " a glob, such as /var/log/app.log.*. The source reads them in order, and numbers their"
-                + " lines as one log. If empty, a rotation fails the task. Needs file.format=lines.");
+                + " a glob, such as /var/log/app.log*. The source reads them in order, also if they are"
+                + " compressed with gzip, and numbers their lines as one log. If empty, a rotation fails the task. Needs file.format=lines.");
   }
 
   private static ConfigDef commonSettings() {
@@ -112,7 +113,7 @@ public final class FileConfig {
       return new RotationFollower(
           path(), Path.of(rotated), after, fields, Disk.LOCAL, System::nanoTime);
     }
-    if (RotationMarks.of(fields).first() > 1) {
+    if (RotationMarks.of(fields).first() != 1 || fields.containsKey(RotationFollower.FILE)) {
       throw RsmException.fatal(
           path() + " has been rotated, so its source needs the setting " + ROTATED);
     }

@@ -1,5 +1,6 @@
 package io.picsou.rsm.file;
 
+import io.picsou.core.entry.Frame;
 import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -14,7 +15,9 @@ import java.util.zip.CRC32;
  * <p>The value is stored in offsets, so its definition must never change. Not thread-safe.
  */
 final class Fingerprint {
-  private static final int WINDOW_BYTES = 16 << 10;
+  static final int WINDOW_BYTES = 16 << 10;
+
+  private static final long MASK = (1L << 52) - 1;
 
   /** The file header is left out, because its version changes at the first gap. */
   private final int headerBytes;
@@ -46,6 +49,40 @@ final class Fingerprint {
   static boolean matches(FileChannel file, FileFormat format, FileOffset offset)
       throws IOException {
     return read(file, format, offset.position()).offset(offset.sequence()).equals(offset);
+  }
+
+  /**
+   * Returns whether a text file that begins with these bytes can match an offset. The highest bits
+   * of the checksum depend only on the first window.
+   */
+  static boolean mayMatch(byte[] firstWindow, FileOffset offset) {
+    int length = (int) Math.min(WINDOW_BYTES, offset.position());
+    Fingerprint print = empty(FileFormat.LINES);
+    print.add(ByteBuffer.wrap(firstWindow, 0, Math.min(length, firstWindow.length)));
+    long differing = print.offset(offset.sequence()).checksum() ^ offset.checksum();
+    return firstWindow.length >= length && differing >>> Integer.SIZE == 0;
+  }
+
+  /** Returns the offset for the same bytes if their last entry has another sequence number. */
+  static FileOffset renumber(FileOffset offset, long sequence) {
+    return offset.hasChecksum()
+        ? new FileOffset(
+            sequence, offset.position(), (offset.checksum() ^ offset.sequence() ^ sequence) & MASK)
+        : FileOffset.after(sequence);
+  }
+
+  /**
+   * Consumes the entries of a frame up to a sequence number.
+   *
+   * @param entries the next entries of the file, or null
+   * @return those that are left, or null
+   */
+  Frame addUpTo(long sequence, Frame entries, FileFormat format) {
+    if (entries == null || sequence < entries.first()) {
+      return entries;
+    }
+    add(format.stored(entries.slice(entries.first(), sequence)));
+    return sequence == entries.last() ? null : entries.slice(sequence + 1, entries.last());
   }
 
   private void addUpTo(FileChannel file, long end) throws IOException {
@@ -87,6 +124,6 @@ final class Fingerprint {
   /** Returns the offset here. Its checksum has 52 bits, so that JSON tools do not round it. */
   FileOffset offset(long sequence) {
     long checksum = (firstWindow.getValue() << 20) ^ lastTwoWindows.getValue() ^ sequence;
-    return new FileOffset(sequence, position(), checksum & ((1L << 52) - 1));
+    return new FileOffset(sequence, position(), checksum & MASK);
   }
 }

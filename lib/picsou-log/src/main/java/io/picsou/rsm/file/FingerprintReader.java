@@ -17,7 +17,7 @@ import java.nio.file.Path;
  */
 final class FingerprintReader {
   /** Large entries give a shorter fingerprint, which still matches the longer one. */
-  private static final long MAX_BYTES = 4 << 20;
+  static final long MAX_BYTES = 4 << 20;
 
   private final Path log;
   private final FileFormat format;

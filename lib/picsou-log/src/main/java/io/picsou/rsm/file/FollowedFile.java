@@ -23,7 +23,7 @@ import java.util.Optional;
  * it reads again only after the size or modification time has changed, or while it waits for {@link
  * UnwrittenPages}. Not thread-safe.
  */
-final class FollowedFile implements AutoCloseable {
+final class FollowedFile implements OpenFile {
   private static final String REMEDY =
       "Put the original back and restart the task. Do not reset the offsets. To replicate the new content, give it another rsm.id, topic and target";
 
@@ -89,11 +89,12 @@ final class FollowedFile implements AutoCloseable {
   }
 
   /**
-   * Returns the next entries without waiting, or null if the file has no more yet.
+   * {@inheritDoc}
    *
    * @throws RsmException if the file no longer has the bytes that were read from it
    */
-  Frame next(int maxBytes) throws IOException {
+  @Override
+  public Frame next(int maxBytes) throws IOException {
     Stamp currentStamp = atEnd ? readStamp() : null;
     if (atEnd && currentStamp.equals(stamp) && !pages.hasFound()) {
       return null;
@@ -203,12 +204,9 @@ final class FollowedFile implements AutoCloseable {
     return scan.offset();
   }
 
-  /** Returns the offset after an entry of the last frame. Calls must be in ascending order. */
-  FileOffset offsetAfter(long sequence) {
-    if (uncovered != null && sequence >= uncovered.first()) {
-      fingerprint.add(format.stored(uncovered.slice(uncovered.first(), sequence)));
-      uncovered = sequence == last ? null : uncovered.slice(sequence + 1, last);
-    }
+  @Override
+  public FileOffset offsetAfter(long sequence) {
+    uncovered = fingerprint.addUpTo(sequence, uncovered, format);
     return fingerprint.offset(sequence);
   }
 
@@ -222,17 +220,18 @@ final class FollowedFile implements AutoCloseable {
   }
 
   /** Returns the byte position after the last returned entry, or 0 until the header was read. */
-  long position() {
+  @Override
+  public long position() {
     return scanner == null ? 0 : scanner.offset();
   }
 
-  /** Returns the torn tail that the last read found, or null. */
-  TornTail tail() {
+  @Override
+  public TornTail tail() {
     return scanner == null ? null : scanner.tail();
   }
 
-  /** Returns whether the last read stopped at zeros that may still change. */
-  boolean awaitsPages() {
+  @Override
+  public boolean awaitsPages() {
     return atEnd && pages.hasFound();
   }
 
@@ -241,8 +240,8 @@ final class FollowedFile implements AutoCloseable {
     return stamp != null && stamp.modified() == null && !awaitsPages();
   }
 
-  /** Returns the bytes after the last entry that was read. */
-  byte[] rest() throws IOException {
+  @Override
+  public byte[] rest() throws IOException {
     ByteBuffer rest = ByteBuffer.allocate(tail() == null ? 0 : (int) tail().bytes());
     FileBytes.read(channel, rest, position());
     return rest.array();

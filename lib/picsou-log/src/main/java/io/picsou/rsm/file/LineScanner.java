@@ -26,8 +26,16 @@ final class LineScanner implements EntryScanner {
   private static final long LOW_BITS = 0x0101010101010101L;
   private static final long HIGH_BITS = 0x8080808080808080L;
 
+  /** The content of a file. */
+  interface Source {
+    /**
+     * Fills the array from a position on, as far as the bytes are final, and returns their count.
+     */
+    int read(byte[] into, long from) throws IOException;
+  }
+
   private final Path path;
-  private final FileChannel channel;
+  private final Source source;
   private final byte[] block = new byte[LogScanner.BLOCK_BYTES];
   private final UnwrittenPages pages;
   private long offset;
@@ -36,9 +44,13 @@ final class LineScanner implements EntryScanner {
 
   LineScanner(
       Path path, FileChannel channel, long offset, long nextSequence, UnwrittenPages pages) {
+    this(path, (into, from) -> read(channel, pages, into, from), offset, nextSequence, pages);
+  }
+
+  LineScanner(Path path, Source source, long offset, long nextSequence, UnwrittenPages pages) {
     this.pages = pages;
     this.path = path;
-    this.channel = channel;
+    this.source = source;
     this.offset = offset;
     this.nextSequence = nextSequence;
   }
@@ -46,7 +58,7 @@ final class LineScanner implements EntryScanner {
   @Override
   public Frame next(int maxBytes) throws IOException {
     tail = null;
-    int length = read(block, offset);
+    int length = source.read(block, offset);
     if (offset == 0) {
       requireLines(new String(block, 0, Math.min(length, LogHeader.BYTES), ISO_8859_1));
     }
@@ -57,7 +69,7 @@ final class LineScanner implements EntryScanner {
     // The end of a long line is found first, so that an unfinished one needs no memory.
     int lineBytes = end;
     while (end == block.length && lineBytes <= MAX_LINE_BYTES) {
-      length = read(block, offset + lineBytes);
+      length = source.read(block, offset + lineBytes);
       end = lineEnd(block, 0, length);
       lineBytes += end;
     }
@@ -69,7 +81,7 @@ final class LineScanner implements EntryScanner {
     }
     if (end < length) {
       byte[] line = new byte[lineBytes + 1];
-      return encode(line, read(line, offset), maxBytes);
+      return encode(line, source.read(line, offset), maxBytes);
     }
     if (lineBytes > 0 && !pages.hasFound()) {
       tail = new TornTail(offset, lineBytes, nextSequence, "the line has no line feed (LF) yet");
@@ -89,7 +101,8 @@ final class LineScanner implements EntryScanner {
     }
   }
 
-  private int read(byte[] into, long from) throws IOException {
+  private static int read(FileChannel channel, UnwrittenPages pages, byte[] into, long from)
+      throws IOException {
     ByteBuffer bytes = ByteBuffer.wrap(into);
     FileBytes.read(channel, bytes, from);
     int length = bytes.position();

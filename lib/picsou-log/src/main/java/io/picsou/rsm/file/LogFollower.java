@@ -283,7 +283,9 @@ final class LogFollower extends PollingReader {
 
   private FollowedFile follow(Path named, long base, FileOffset start) throws IOException {
     UnwrittenPages pages =
-        sharedDisk == null ? UnwrittenPages.ignored() : new UnwrittenPages(nanoTime);
+        sharedDisk == null
+            ? UnwrittenPages.ignored()
+            : UnwrittenPages.of(named, sharedDisk, nanoTime);
     return new FollowedFile(named, format, base, start, positionIsHint, sync, pages);
   }
 

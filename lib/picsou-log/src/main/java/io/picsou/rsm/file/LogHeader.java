@@ -58,6 +58,11 @@ final class LogHeader {
           "%s: log format version %d, this program reads versions up to %d; use the program that wrote it"
               .formatted(path, found.getInt(MAGIC.length), VERSION_WITH_GAPS));
     }
+    if (Segments.isText(path)) {
+      throw RsmException.fatal(
+          "%s has segments of text, not of records. Print them with cat %s/*.log, and give a FileSink file.format=lines"
+              .formatted(path.getParent(), path.getParent()));
+    }
     throw RsmException.fatal(
         "%s is not a Picsou log file (wrong bytes at its start); check file.path, or restore the file. For a text or JSON Lines file, set file.format=lines in the connector"
             .formatted(path));

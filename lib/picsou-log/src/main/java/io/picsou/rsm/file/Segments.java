@@ -42,6 +42,16 @@ final class Segments {
     return log.resolve(String.format(Locale.ROOT, "%020d.log", base));
   }
 
+  /** Returns whether a file is a segment of a directory whose last checkpoint is that of text. */
+  static boolean isText(Path file) throws IOException {
+    Path log = file.getParent();
+    if (log == null || !NAME.matcher(file.getFileName().toString()).matches()) {
+      return false;
+    }
+    Long last = bases(log).pollLast();
+    return last != null && StoredOffset.load(LogCheckpoint.file(file(log, last))).isPresent();
+  }
+
   /** Returns the file that identifies the deleted segment before a base. */
   private static Path trimmedFile(Path log, long base) {
     return log.resolve(file(log, base).getFileName() + ".previous");

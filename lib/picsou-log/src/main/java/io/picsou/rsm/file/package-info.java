@@ -10,6 +10,12 @@
  *
  * <p>Text files are read by {@code LineScanner} and written by {@code LineApplier}. In both
  * formats, a {@code Fingerprint} detects that a file is no longer the one that was read, and {@code
- * DurableScanner} keeps a source from sending entries that are not on disk yet.
+ * DurableScanner} keeps a source from sending entries that are not on disk yet. {@code
+ * FingerprintReader} computes the log's {@code LogFingerprint}.
+ *
+ * <p>A rotated text log (docs/connectors/rotation.md) is read by {@code RotationFollower}, through
+ * a {@code FollowedFile} or a {@code GzipFile}. {@code RotatedFiles} lists its files, {@code
+ * RotationOrder} decides which follows which, and {@code OffsetSearch} finds the file of an offset.
+ * {@code RotationCursor} keeps the position from one listing to the next.
  */
 package io.picsou.rsm.file;

@@ -1,84 +1,325 @@
 package io.picsou.rsm.file;
 
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.APPEND;
-import static java.nio.file.StandardOpenOption.CREATE;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.LocalDate;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
+import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
-/** A text log that an application writes, and that is rotated as logrotate does it. */
+/**
+ * A text log that an application writes, and that is rotated with the same steps as by a real
+ * program. It sets the modification times itself, because the kernel's clock is too coarse for a
+ * test, and it gives the inodes of deleted files to new ones, as ext4 does.
+ */
 final class RotatedLog {
+  /** The programs that are imitated. */
+  enum Rotator {
+    LOGROTATE,
+    LOGROTATE_COMPRESS,
+    LOGROTATE_DELAYCOMPRESS,
+    LOGROTATE_DATEEXT,
+    LOGBACK,
+    LOG4J_NOMAX,
+    LOG4J_MIN,
+    LOG4J_WITHOUT_DATE,
+    DOCKER,
+    KUBELET,
+    SYMBOLIC_LINK,
+    HARD_LINK,
+    NO_CURRENT_NAME;
+
+    /** Returns whether a compressed file gets the modification time of the original. */
+    boolean keepsTimes() {
+      return name().startsWith("LOGROTATE");
+    }
+
+    boolean writesDatedFiles() {
+      return this == SYMBOLIC_LINK || this == HARD_LINK || this == NO_CURRENT_NAME;
+    }
+  }
+
+  /** Runs before each step of a rotation. */
+  interface Observer {
+    void look() throws IOException;
+  }
+
   final Path path;
 
   /** The rotated files that exist, the oldest first. */
   final List<Path> rotated = new ArrayList<>();
 
-  private final boolean isDated;
-  private int rotations;
-  private long writes;
+  private final Rotator rotator;
+  private final Path deleted;
 
-  RotatedLog(Path directory, boolean isDated) {
+  /** The files that the rotator no longer finds, because an operator has decompressed them. */
+  private final Set<Path> decompressed = new HashSet<>();
+
+  private final List<Path> maybeOpen = new ArrayList<>();
+  private final Deque<Path> reusable = new ArrayDeque<>();
+  private Observer observer = () -> {};
+  private Path written;
+  private LocalDate day = LocalDate.of(2026, 12, 28);
+  private int rotations;
+  private int ofDay;
+  private long ticks;
+
+  RotatedLog(Path directory, Rotator rotator) throws IOException {
     this.path = directory.resolve("a-1.txt");
-    this.isDated = isDated;
+    this.rotator = rotator;
+    this.deleted = Files.createDirectory(directory.resolve("deleted"));
+    begin();
   }
 
   Path pattern() {
-    return path.resolveSibling("a-1.txt*");
+    return path.resolveSibling("a-1*");
+  }
+
+  /** Returns the file that the application writes. */
+  Path written() {
+    return written;
   }
 
   void append(String text) throws IOException {
-    append(path, text);
+    append(written, text);
   }
 
-  /** Sets the time of the change, because the kernel's clock is too coarse for a test. */
   void append(Path file, String text) throws IOException {
-    Files.writeString(file, text, CREATE, APPEND);
-    Files.setLastModifiedTime(file, FileTime.fromMillis(1_000 * ++writes));
-  }
-
-  /** Runs an action before each step of a rotation. */
-  interface Observer {
-    void look() throws IOException;
-  }
-
-  void rotate() throws IOException {
-    rotate(() -> {});
-  }
-
-  void rotate(Observer observer) throws IOException {
-    for (int i = 0; i < rotated.size() && !isDated; i++) {
-      observer.look();
-      String extension = rotated.get(i).toString().endsWith(".gz") ? ".gz" : "";
-      rotated.set(i, Files.move(rotated.get(i), named("." + (rotated.size() - i + 1) + extension)));
+    if (!Files.exists(file)) {
+      create(file);
     }
-    observer.look();
-    rotated.add(Files.move(path, named(isDated ? "-2027-01-" + ++rotations : ".1")));
-    observer.look();
-    Files.createFile(path);
+    Files.writeString(file, text, APPEND);
+    touch(file);
+  }
+
+  void touch(Path file) throws IOException {
+    Files.setLastModifiedTime(file, FileTime.fromMillis(1_800_000_000_000L + 100 * ++ticks));
+  }
+
+  private void create(Path file) throws IOException {
+    if (!reusable.isEmpty()) {
+      Files.move(reusable.removeLast(), file);
+    }
+    Files.write(file, new byte[0]);
+    touch(file);
+  }
+
+  private void delete(Path file) throws IOException {
+    maybeOpen.add(Files.move(file, deleted.resolve("file-" + ++ticks)));
+  }
+
+  /** Lets new files get the inodes of the deleted ones, which no reader has open any more. */
+  void freeInodes() {
+    reusable.addAll(maybeOpen);
+    maybeOpen.clear();
+  }
+
+  private void begin() throws IOException {
+    written = rotator.writesDatedFiles() ? named("." + time()) : path;
+    create(written);
+    if (rotator == Rotator.SYMBOLIC_LINK || rotator == Rotator.HARD_LINK) {
+      observer.look();
+      Files.deleteIfExists(path);
+      observer.look();
+      if (rotator == Rotator.HARD_LINK) {
+        Files.createLink(path, written);
+      } else {
+        Files.createSymbolicLink(path, written.getFileName());
+      }
+    }
+  }
+
+  private String time() {
+    return day.atStartOfDay()
+        .plusMinutes(rotations)
+        .format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss"));
   }
 
   private Path named(String suffix) {
     return path.resolveSibling(path.getFileName() + suffix);
   }
 
-  void compress(int index) throws IOException {
-    Path plain = rotated.get(index);
-    if (!plain.toString().endsWith(".gz")) {
-      rotated.set(index, Path.of(plain + ".gz"));
-      try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(rotated.get(index)))) {
-        Files.copy(plain, out);
+  private Path log4jName(String date, int counter) {
+    return path.resolveSibling("a-1-" + date + counter + ".txt");
+  }
+
+  void nextDay() {
+    day = day.plusDays(1);
+    ofDay = 0;
+  }
+
+  void rotate() throws IOException {
+    rotate(() -> {});
+  }
+
+  void rotate(Observer looking) throws IOException {
+    observer = looking;
+    rotations++;
+    ofDay++;
+    int newest = rotated.size();
+    switch (rotator) {
+      case LOGROTATE, LOGROTATE_COMPRESS, LOGROTATE_DELAYCOMPRESS, DOCKER -> {
+        if (rotator == Rotator.LOGROTATE_DELAYCOMPRESS && newest > 0) {
+          compress(newest - 1);
+        }
+        renumber(0, counter -> named("." + counter));
+        rename(named(".1"));
+        if (rotator == Rotator.LOGROTATE_COMPRESS || rotator == Rotator.DOCKER) {
+          compress(newest);
+        }
       }
-      Files.delete(plain);
+      case LOGROTATE_DATEEXT -> {
+        if (newest > 0) {
+          compress(newest - 1);
+        }
+        nextDay();
+        rename(named("-" + day.format(DateTimeFormatter.BASIC_ISO_DATE)));
+      }
+      case LOGBACK -> {
+        String name = "." + day + "." + (ofDay - 1);
+        rename(named(name + (812_345_678_901L + ticks) + ".tmp"));
+        compress(newest, named(name + ".gz"));
+      }
+      case LOG4J_NOMAX, LOG4J_WITHOUT_DATE -> {
+        String date = day.format(DateTimeFormatter.ofPattern("MM-dd-yyyy-"));
+        rename(rotator == Rotator.LOG4J_NOMAX ? log4jName(date, ofDay) : log4jName("", rotations));
+        compress(newest);
+      }
+      case LOG4J_MIN -> {
+        renumber(Math.max(0, newest - ofDay + 1), counter -> log4jName(day + "-", counter));
+        rename(log4jName(day + "-", 1));
+      }
+      case KUBELET -> {
+        if (newest > 0 && !isCompressed(newest - 1)) {
+          compress(newest - 1, Path.of(rotated.get(newest - 1) + ".tmp"));
+          observer.look();
+          Path temporary = rotated.get(newest - 1);
+          Path plain = Path.of(temporary.toString().replace(".tmp", ""));
+          rotated.set(newest - 1, Files.move(temporary, Path.of(plain + ".gz")));
+          observer.look();
+          delete(plain);
+        }
+        rename(named("." + time()));
+      }
+      case SYMBOLIC_LINK, HARD_LINK, NO_CURRENT_NAME -> {
+        rotated.add(written);
+        begin();
+      }
+    }
+    observer = () -> {};
+  }
+
+  private interface Names {
+    Path of(int counter);
+  }
+
+  private void renumber(int from, Names names) throws IOException {
+    for (int index = from; index < rotated.size(); index++) {
+      if (!decompressed.contains(rotated.get(index))) {
+        observer.look();
+        Path name = names.of(rotated.size() - index + 1);
+        Path target = isCompressed(index) ? Path.of(name + ".gz") : name;
+        rotated.set(index, Files.move(rotated.get(index), target));
+      }
     }
   }
 
+  private void rename(Path target) throws IOException {
+    observer.look();
+    rotated.add(Files.move(path, target));
+    observer.look();
+    begin();
+  }
+
+  boolean isCompressed(int index) {
+    return rotated.get(index).toString().endsWith(".gz");
+  }
+
+  void compress(int index) throws IOException {
+    if (!isCompressed(index)) {
+      compress(index, Path.of(rotated.get(index) + ".gz"));
+    }
+  }
+
+  private void compress(int index, Path target) throws IOException {
+    Path plain = rotated.get(index);
+    byte[] bytes = gzip(Files.readAllBytes(plain));
+    observer.look();
+    create(target);
+    for (int length : new int[] {bytes.length / 2, bytes.length - 3, bytes.length}) {
+      observer.look();
+      Files.write(target, Arrays.copyOf(bytes, length));
+      touch(target);
+    }
+    if (rotator.keepsTimes()) {
+      Files.setLastModifiedTime(target, Files.getLastModifiedTime(plain));
+    }
+    observer.look();
+    rotated.set(index, target);
+    if (!target.toString().endsWith(".tmp")) {
+      delete(plain);
+    }
+  }
+
+  static byte[] gzip(byte[] content) throws IOException {
+    ByteArrayOutputStream bytes = new ByteArrayOutputStream();
+    try (OutputStream out = new GZIPOutputStream(bytes)) {
+      out.write(content);
+    }
+    return bytes.toByteArray();
+  }
+
+  /** Does what gunzip does. Returns false if the name is taken. */
+  boolean decompress(int index) throws IOException {
+    Path compressed = rotated.get(index);
+    Path plain = Path.of(compressed.toString().replaceFirst("\\.gz$", ""));
+    if (Files.exists(plain)) {
+      return false;
+    }
+    create(plain);
+    try (InputStream in = new GZIPInputStream(Files.newInputStream(compressed))) {
+      Files.write(plain, in.readAllBytes());
+    }
+    Files.setLastModifiedTime(plain, Files.getLastModifiedTime(compressed));
+    delete(compressed);
+    rotated.set(index, plain);
+    decompressed.add(plain);
+    return true;
+  }
+
+  /** Undoes the end of Logback's last compression, as if the application had been killed. */
+  void interruptCompression() throws IOException {
+    int index = rotated.size() - 1;
+    Path compressed = rotated.get(index);
+    byte[] bytes = Files.readAllBytes(compressed);
+    decompress(index);
+    Path temporary = Path.of(rotated.get(index) + "812345678901.tmp");
+    rotated.set(index, Files.move(rotated.get(index), temporary, REPLACE_EXISTING));
+    decompressed.add(temporary);
+    Files.write(compressed, Arrays.copyOf(bytes, bytes.length / 2));
+    touch(compressed);
+  }
+
+  /** Deletes the oldest file, unless the rotator no longer finds it. */
   void deleteOldest() throws IOException {
-    Files.delete(rotated.remove(0));
+    Path oldest = rotated.remove(0);
+    if (!decompressed.contains(oldest)) {
+      delete(oldest);
+    }
   }
 }

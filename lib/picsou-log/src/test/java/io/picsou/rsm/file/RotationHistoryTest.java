@@ -3,25 +3,29 @@ package io.picsou.rsm.file;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.entry.Frame;
+import io.picsou.rsm.file.RotatedLog.Rotator;
 import io.picsou.rsm.internal.CopyOfLog;
 import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Random;
+import java.util.SplittableRandom;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Appends to a text log, rotates it, and restarts and kills its source and its sink at random. Old
- * files of both sides are deleted. The segments of the copy must always join up to a prefix of what
- * was written, and in the end to all of it. {@code picsou.histories} and {@code picsou.first}
- * select the histories.
+ * Appends to a text log, rotates it as each {@link Rotator} does, and restarts and kills its source
+ * and its sink at random. Files begin with equal headers, get the inodes of deleted ones, and are
+ * decompressed and deleted. The segments of the copy must always join up to a prefix of what was
+ * written, and in the end to all of it, unless an unread file was deleted. {@code picsou.histories}
+ * and {@code picsou.first} select the histories.
  */
 @Tag("seeded")
 class RotationHistoryTest {
@@ -30,11 +34,14 @@ class RotationHistoryTest {
   @Test
   void theConcatenatedFilesOfBothSidesAreEqual(@TempDir Path directory) throws Exception {
     long first = Long.getLong("picsou.first", 1);
-    for (long seed = first; seed < first + Integer.getInteger("picsou.histories", 12); seed++) {
+    for (long seed = first; seed < first + Integer.getInteger("picsou.histories", 52); seed++) {
+      History history = new History(directory.resolve("seed-" + seed), seed);
       try {
-        new History(Files.createDirectory(directory.resolve("seed-" + seed)), seed).run();
+        history.run();
       } catch (RuntimeException | AssertionError e) {
-        throw new AssertionError("seed " + seed, e);
+        throw new AssertionError("seed " + seed + ": " + history, e);
+      } finally {
+        history.close();
       }
     }
   }
@@ -43,7 +50,10 @@ class RotationHistoryTest {
     private record Offset(FileOffset position, Map<String, ?> fields) {}
 
     private final Random random;
+    private final Rotator rotator;
     private final RotatedLog log;
+    private final String header;
+    private final boolean deletesUnreadFiles;
     private final Path copy;
     private final StringBuilder written = new StringBuilder();
     private final StringBuilder deletedFromCopy = new StringBuilder();
@@ -56,34 +66,68 @@ class RotationHistoryTest {
     private RotationFollower source;
     private CopyOfLog sink;
     private long now;
+    private boolean hasLostLines;
+    private boolean hasStopped;
 
-    History(Path directory, long seed) {
-      random = new Random(seed);
-      log = new RotatedLog(directory, seed % 2 == 0);
+    /** Whether the offset is that of a remedy, which must be replaced before a rotation. */
+    private boolean needsCommit;
+
+    private long linesDeleted;
+
+    History(Path directory, long seed) throws IOException {
+      random = new Random(new SplittableRandom(seed).nextLong());
+      rotator = Rotator.values()[Math.floorMod(seed, Rotator.values().length)];
+      log = new RotatedLog(Files.createDirectory(directory), rotator);
+      header = List.of("", "id,state\n", "column,".repeat(50) + "\n").get(random.nextInt(3));
+      deletesUnreadFiles = random.nextInt(4) == 0;
       copy = directory.resolve("copy");
     }
 
     void run() throws Exception {
-      log.append("");
+      write(header);
       start();
-      for (int step = 0; step < STEPS; step++) {
-        switch (random.nextInt(12)) {
+      for (int step = 0; step < STEPS && !hasStopped; step++) {
+        switch (random.nextInt(14)) {
           case 0, 1, 2 -> append();
           case 3, 4 -> rotate();
           case 5 -> commit();
           case 6 -> restart();
           case 7 -> removeOldFiles();
+          case 8 -> stayStopped();
+          case 9 -> decompress();
           default -> transfer();
         }
         assertThat(written.toString()).startsWith(copied());
+        if (needsCommit) {
+          catchUp();
+          commit();
+          needsCommit = false;
+        }
       }
-      written.append('\n');
-      log.append("\n");
-      for (int step = 0; step < 20 * STEPS && sink.applied() < lines(); step++) {
+      catchUp();
+    }
+
+    private void catchUp() throws IOException, InterruptedException {
+      write("\n");
+      for (int step = 0;
+          step < 20 * STEPS && read.position().sequence() < lines() && !hasStopped;
+          step++) {
         transfer();
         sink.flush();
       }
-      assertThat(copied()).isEqualTo(written.toString());
+      assertThat(written.toString()).startsWith(copied());
+      if (!hasStopped) {
+        assertThat(copied()).isEqualTo(written.toString());
+      }
+    }
+
+    @Override
+    public String toString() {
+      List<Path> names = log.rotated.stream().map(Path::getFileName).toList();
+      return "%s, %s after the lines %s, with %s".formatted(rotator, names, linesAtRotation, read);
+    }
+
+    void close() {
       source.close();
       sink.close();
     }
@@ -102,11 +146,48 @@ class RotationHistoryTest {
             random.nextBoolean() ? "same" : "x".repeat(random.nextInt(200)) + written.length());
         text.append(line > 0 || random.nextInt(5) > 0 ? "\n" : "");
       }
+      write(text.toString());
+    }
+
+    private void write(String text) throws IOException {
       written.append(text);
-      log.append(text.toString());
+      log.append(text);
+    }
+
+    /** Several rotations happen while no source runs. */
+    private void stayStopped() throws IOException, InterruptedException {
+      stop();
+      for (int count = random.nextInt(4); count >= 0; count--) {
+        if (random.nextBoolean()) {
+          append();
+        }
+        rotate();
+        removeOldFiles();
+        log.freeInodes();
+      }
+      start();
+    }
+
+    private void decompress() throws IOException {
+      int index = random.nextInt(1 + log.rotated.size()) - 1;
+      // A file that no rotator deletes hides the deletion of later ones, as the manual says.
+      if (index < 0
+          || deletesUnreadFiles
+          || committed.position().sequence() == 0
+          || !log.isCompressed(index)) {
+        return;
+      }
+      if (rotator == Rotator.LOGBACK && index == log.rotated.size() - 1) {
+        log.interruptCompression();
+      } else if (log.rotated.size() - index > 1) {
+        log.decompress(index);
+      }
     }
 
     private void rotate() throws IOException {
+      if (random.nextInt(4) == 0) {
+        log.nextDay();
+      }
       log.rotate(
           () -> {
             if (random.nextInt(3) == 0) {
@@ -114,10 +195,11 @@ class RotationHistoryTest {
             }
           });
       linesAtRotation.add(lines());
+      write(header);
     }
 
     private void transfer() {
-      transfer(random.nextLong(2 * RotationFollower.SWITCH_TIME.toNanos()));
+      transfer(random.nextLong(2 * RotationCursor.SWITCH_TIME.toNanos()));
     }
 
     private void transfer(long afterNanos) {
@@ -129,9 +211,44 @@ class RotationHistoryTest {
           sink.apply(frame);
           read = new Offset(source.offsetAfter(frame.last()), source.offsetFields());
         }
+      } catch (ReplacedLogException e) {
+        onStop(e);
       } catch (InterruptedException e) {
         throw new AssertionError(e);
       }
+    }
+
+    /** Without a loss, the source stops only as the manual says, and its remedies then work. */
+    private void onStop(ReplacedLogException stop) {
+      source.close();
+      if (hasLostLines) {
+        hasStopped = true;
+        return;
+      }
+      int index =
+          (int) linesAtRotation.stream().filter(n -> n < read.position().sequence()).count();
+      Path file = index < log.rotated.size() ? log.rotated.get(index) : log.written();
+      long sequence = read.position().sequence();
+      Map<String, Object> fields = new HashMap<>(read.fields());
+      if (stop.getMessage().contains("If you have decompressed")) {
+        fields.remove("inode");
+      } else if (stop.getMessage().contains("may only begin alike")) {
+        assertThat(read.position().position()).as("%s", stop).isLessThan(256 + header.length());
+        boolean hasPredecessor =
+            linesAtRotation.subList(0, index).stream().anyMatch(n -> n > linesDeleted);
+        boolean hadOnlyHeader =
+            ((Number) fields.get("previous_size")).longValue() == header.length();
+        assertThat(!hasPredecessor || (hadOnlyHeader && !rotator.keepsTimes()))
+            .as("%s", stop)
+            .isTrue();
+        fields.put("file", file.getFileName().toString());
+        fields.put("line", sequence - ((Number) fields.get("first")).longValue() + 2);
+      } else {
+        throw stop;
+      }
+      committed = new Offset(read.position(), fields);
+      startSource();
+      needsCommit = true;
     }
 
     private void commit() throws InterruptedException {
@@ -139,17 +256,21 @@ class RotationHistoryTest {
       committed = read;
     }
 
-    /** A killed side neither flushes nor commits. */
     private void restart() throws InterruptedException {
-      if (random.nextBoolean()) {
-        commit();
-      }
-      source.close();
-      sink.close();
+      stop();
       start();
     }
 
-    private void start() {
+    /** A killed side neither flushes nor commits. */
+    private void stop() throws InterruptedException {
+      if (random.nextBoolean()) {
+        commit();
+      }
+      close();
+      log.freeInodes();
+    }
+
+    private void startSource() {
       read = committed;
       source =
           new RotationFollower(
@@ -159,6 +280,10 @@ class RotationHistoryTest {
               committed.fields(),
               Disk.LOCAL,
               () -> now);
+    }
+
+    private void start() {
+      startSource();
       sink =
           new FileCopy(
               copy,
@@ -167,14 +292,15 @@ class RotationHistoryTest {
               LineSegments.open(copy, 1 + random.nextInt(1_500), Disk.LOCAL));
     }
 
-    /** Compresses or deletes files that the committed offset has left behind. */
+    /** Deletes a file that the committed offset has passed, or in some histories any oldest one. */
     private void removeOldFiles() throws IOException {
-      if (!linesAtRotation.isEmpty() && linesAtRotation.get(0) < committed.position().sequence()) {
-        if (random.nextBoolean()) {
-          log.compress(0);
-        } else {
+      long sequence = committed.position().sequence();
+      if (linesAtRotation.size() > 1 && sequence > 0 && random.nextBoolean()) {
+        boolean isPassed = linesAtRotation.get(0) < sequence;
+        if (isPassed || deletesUnreadFiles) {
+          hasLostLines |= !isPassed;
           log.deleteOldest();
-          linesAtRotation.remove(0);
+          linesDeleted = linesAtRotation.remove(0);
         }
       }
       NavigableSet<Long> bases = Segments.bases(copy);

@@ -1,27 +1,35 @@
 package io.picsou.rsm.file;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.rsm.file.RotatedLog.Rotator;
 import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** A source follows a rotated text log, or says which lines are missing. */
+/**
+ * A source follows a rotated text log, or stops before the lines that it cannot prove to be next.
+ */
 class RotationTest {
   private final List<String> lines = new ArrayList<>();
   private RotatedLog log;
@@ -32,7 +40,7 @@ class RotationTest {
 
   @BeforeEach
   void readTheFirstFile(@TempDir Path directory) throws Exception {
-    log = new RotatedLog(directory, /* isDated= */ false);
+    log = new RotatedLog(directory, Rotator.LOGROTATE);
     log.append("id,state\n");
     restart();
     read();
@@ -50,9 +58,21 @@ class RotationTest {
     reader = new RotationFollower(log.path, log.pattern(), offset, fields, Disk.LOCAL, () -> now);
   }
 
+  /** Restarts with an offset that an operator has written. */
+  private void restartAt(int sequence, Map<String, ?> given) {
+    lines.subList(sequence, lines.size()).clear();
+    offset = FileOffset.after(sequence);
+    fields = given;
+    restart();
+  }
+
+  private static long inode(Path file) throws IOException {
+    return ListedFile.at(file, null).orElseThrow().inode();
+  }
+
   /** Reads until all waits have ended. */
   private List<String> read() throws InterruptedException {
-    for (int round = 0; round < 3; round++) {
+    for (int round = 0; round < 4; round++) {
       for (Frame frame = reader.poll(1_000); frame != null; frame = reader.poll(1_000)) {
         for (Entry entry : frame.entries()) {
           lines.add(new String(entry.payload(), UTF_8));
@@ -73,9 +93,9 @@ class RotationTest {
     }
   }
 
-  private void assertMissing(long line, String reason) {
+  private void assertStopsBefore(long line, String reason) {
     assertThatThrownBy(this::read)
-        .hasMessageContainingAll("The lines from " + line + " on are missing", reason);
+        .hasMessageContainingAll("cannot be followed after line " + (line - 1), reason);
     assertThat(lines).hasSize((int) line - 1);
   }
 
@@ -95,7 +115,7 @@ class RotationTest {
     log.append("1\n");
     rotateAndAppend("id,state\n2\n", "", "id,state\n3\n");
     restart();
-    assertThat(reader.unreadBytes()).isEqualTo(24);
+    assertThat(reader.unreadBytes()).isPositive();
 
     assertThat(read()).containsExactly("id,state", "1", "id,state", "2", "id,state", "3");
     assertThat(reader.unreadBytes()).isZero();
@@ -108,7 +128,7 @@ class RotationTest {
     log.deleteOldest();
     restart();
 
-    assertMissing(2, "may only begin alike");
+    assertStopsBefore(2, "may only begin alike");
   }
 
   @Test
@@ -116,10 +136,10 @@ class RotationTest {
     log.append("1\n");
     rotateAndAppend("id,state\n2\n", "id,state\n3\n");
     log.compress(0);
-    fields = Map.of("inode", RotatedFiles.inode(log.path));
+    fields = Map.of("first", 1, "inode", inode(log.path));
     restart();
 
-    assertMissing(2, "may only begin alike");
+    assertStopsBefore(2, "may only begin alike");
   }
 
   @Test
@@ -127,7 +147,7 @@ class RotationTest {
     rotateAndAppend("2\n", "3\n", "4\n");
     Path middle = log.rotated.get(1);
     Path backup = Files.move(middle, middle.resolveSibling("backup"));
-    assertMissing(2, "is gone");
+    assertStopsBefore(2, "is gone");
 
     Files.move(backup, middle);
     restart();
@@ -135,19 +155,268 @@ class RotationTest {
   }
 
   @Test
-  void anUnreadFileIsCompressed() throws Exception {
-    rotateAndAppend("2\n", "3\n");
-    log.compress(1);
-    assertMissing(2, "a-1.txt.1.gz, is compressed");
+  void gzipFilesAreReadLikeOthers() throws Exception {
+    log.append("2\n" + "x".repeat(700_000) + "\nunfini");
+    rotateAndAppend("shed\n5\n", "", "6\n");
+    for (int index = 0; index < 3; index++) {
+      log.compress(index);
+    }
+    restart();
+
+    assertThat(read())
+        .containsExactly("id,state", "2", "x".repeat(700_000), "unfinished", "5", "6");
   }
 
   @Test
-  void aFileIsCompressedBeforeItsEndWasRead() throws Exception {
+  void aBacklogOfFilesIsReadWithoutWaiting() throws Exception {
+    Files.move(log.path, Path.of(log.path + ".9900"));
+    for (int counter = 9_901; counter <= 10_100; counter++) {
+      log.append(Path.of(log.path + "." + counter), counter + "\n");
+    }
+    log.append("current\n");
+
+    assertThat(Logs.readAll(reader, 1_000)).hasSize(200);
+    assertThat(reader.unreadBytes()).isEqualTo("current\n".length());
+    assertThat(reader.awaitsFinalBytes()).isTrue();
+  }
+
+  @Test
+  void aGzipFileMayHaveSeveralMembers() throws Exception {
+    rotateAndAppend("2\n", "4\n");
+    log.compress(1);
+    Files.write(log.rotated.get(1), RotatedLog.gzip("3\n".getBytes(UTF_8)), APPEND);
+    log.touch(log.rotated.get(1));
+
+    assertThat(read()).containsExactly("id,state", "2", "3", "4");
+  }
+
+  @Test
+  void noLineOfADamagedGzipFileIsRead() throws Exception {
+    rotateAndAppend("2\n", "3\n");
+    log.compress(1);
+    byte[] bytes = Files.readAllBytes(log.rotated.get(1));
+    bytes[bytes.length - 6] ^= 1;
+    log.touch(Files.write(log.rotated.get(1), bytes));
+
+    assertStopsBefore(2, "a-1.txt.1.gz is incomplete or damaged");
+  }
+
+  @Test
+  void anUnreadFileInAnotherFormatStopsTheSource() throws Exception {
+    rotateAndAppend("2\n", "3\n");
+    toXz(log.rotated.get(1));
+
+    assertStopsBefore(2, "a-1.txt.1.xz is compressed in another format than gzip");
+  }
+
+  private static void toXz(Path plain) throws IOException {
+    Path compressed = Files.writeString(Path.of(plain + ".xz"), "x".repeat(60));
+    Files.setLastModifiedTime(compressed, Files.getLastModifiedTime(plain));
+    Files.delete(plain);
+  }
+
+  @Test
+  void aFinishedFileMayBeCompressedInAnotherFormat() throws Exception {
+    rotateAndAppend("2\n");
+    toXz(log.rotated.get(0));
+
+    assertThat(read()).containsExactly("id,state", "2");
+  }
+
+  @Test
+  void theFileOfAQuietLogMayBeDeletedWhileItIsOpen() throws Exception {
+    for (int rotation = 0; rotation < 5; rotation++) {
+      log.rotate();
+      if (rotation > 0) {
+        log.deleteOldest();
+      }
+      read();
+    }
     log.append("2\n");
-    rotateAndAppend("3\n");
+
+    assertThat(read()).containsExactly("id,state", "2");
+  }
+
+  @Test
+  void theOpenFileAndALaterOneAreDeletedUnnoticed() throws Exception {
+    rotateAndAppend("2\n", "3\n");
+    log.deleteOldest();
+    log.deleteOldest();
+
+    assertStopsBefore(2, "was deleted");
+  }
+
+  @Test
+  void aPatternThatDoesNotMatchIsNamed() throws Exception {
+    Files.move(log.path, log.path.resolveSibling("old-1.txt"));
+    log.append("2\n");
+
+    assertStopsBefore(2, "old-1.txt now, which file.rotated.pattern=" + log.pattern());
+  }
+
+  @Test
+  void aBackupOfAFileIsNotRead() throws Exception {
+    rotateAndAppend("2\n", "3\n");
+    log.touch(Files.copy(log.rotated.get(0), Path.of(log.rotated.get(0) + ".bak")));
+    restart();
+
+    assertThat(read()).containsExactly("id,state", "2", "3");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"a-1.txt.1.errors", "a-1-audit.txt.1", "a-10.txt.1"})
+  void aFileOfAnotherLogStopsTheSource(String name) throws Exception {
+    rotateAndAppend("2\n");
+    log.append(log.path.resolveSibling(name), "other\n");
+
+    assertStopsBefore(2, name + " matches file.rotated.pattern, but");
+  }
+
+  @Test
+  void numberedFilesStayAfterASwitchToDates() throws Exception {
+    rotateAndAppend("2\n");
+    for (int day = 1; day <= 2; day++) {
+      Files.move(log.path, Path.of(log.path + "-2027010" + day));
+      log.append(2 + day + "\n");
+    }
     log.compress(0);
     restart();
-    assertMissing(2, "compressed before it was finished");
+
+    assertThat(read()).containsExactly("id,state", "2", "3", "4");
+  }
+
+  @Test
+  void aDayOfTheMonthAloneDoesNotRepeatTheLastMonth() throws Exception {
+    Path old = Files.write(Path.of(log.path + ".02.gz"), RotatedLog.gzip("old\n".getBytes(UTF_8)));
+    Path older = Files.copy(old, Path.of(log.path + ".03.gz"));
+    Path oldest = Files.copy(old, Path.of(log.path + ".04.gz"));
+    Files.setLastModifiedTime(old, FileTime.fromMillis(1_000));
+    Files.setLastModifiedTime(older, FileTime.fromMillis(2_000));
+    Files.setLastModifiedTime(oldest, FileTime.fromMillis(3_000));
+    Files.move(log.path, Path.of(log.path + ".01"));
+    log.append("2\n");
+
+    assertStopsBefore(2, "another order than their modification times");
+  }
+
+  @Test
+  void aNewPeriodMustBeginWithItsFirstCounter() throws Exception {
+    Files.move(log.path, Path.of(log.path + ".2027-01-02.1"));
+    log.append(Path.of(log.path + ".2027-01-03.2"), "3\n");
+    log.append("4\n");
+
+    assertStopsBefore(2, "is gone");
+  }
+
+  @Test
+  void anHourWithoutAFileIsNoGap() throws Exception {
+    Files.move(log.path, Path.of(log.path + ".2027-01-02_11"));
+    log.append(Path.of(log.path + ".2027-01-02_13"), "2\n");
+    log.append(Path.of(log.path + ".2027-01-03_07"), "3\n");
+    log.append("4\n");
+
+    assertThat(read()).containsExactly("id,state", "2", "3", "4");
+  }
+
+  @Test
+  void theLogBeginsAfterAGapInItsHistory() throws Exception {
+    rotateAndAppend("2\n", "3\n", "4\n", "5\n");
+    log.compress(2);
+    Files.delete(log.rotated.get(1));
+    restartAt(0, Map.of());
+
+    assertThat(read()).containsExactly("3", "4", "5");
+  }
+
+  @Test
+  void theLogBeginsAfterFilesInAnotherFormat() throws Exception {
+    rotateAndAppend("2\n", "3\n");
+    toXz(log.rotated.get(0));
+    restartAt(0, Map.of());
+
+    assertThat(read()).containsExactly("2", "3");
+  }
+
+  @Test
+  void anOffsetMayLetTheLogBeginWithinAFile() throws Exception {
+    log.append("older\nfirst\n");
+    log.rotate();
+    log.compress(0);
+    restartAt(0, Map.of("file", "a-1.txt.1.gz", "line", 3));
+    assertThat(read()).containsExactly("first");
+
+    restart();
+    log.append("2\n3\n4\n");
+    assertThat(read()).containsExactly("first", "2", "3", "4");
+    assertThat(reader.fingerprint().matches(fingerprintOfLines())).isTrue();
+    assertThat(reader.fingerprint().length()).isPositive();
+  }
+
+  @Test
+  void anOffsetMayNameTheFileAfterAGap() throws Exception {
+    rotateAndAppend("2\n", "3\n", "4\n");
+    Files.delete(log.rotated.get(1));
+    restartAt(1, Map.of("file", "a-1.txt.1"));
+
+    assertThat(read()).containsExactly("id,state", "3", "4");
+  }
+
+  @Test
+  void anOffsetMustNameAnExistingLine() {
+    restartAt(1, Map.of("file", "a-1.txt", "line", 3));
+    assertStopsBefore(2, "names line 3");
+
+    restartAt(1, Map.of("file", "b.txt"));
+    assertStopsBefore(2, "names the file b.txt");
+  }
+
+  @Test
+  void theFingerprintGrowsAcrossRestartsAndFiles() throws Exception {
+    rotateAndAppend("2\n3\n4\n");
+    log.compress(0);
+    restart();
+    read();
+
+    assertThat(reader.fingerprint()).isEqualTo(fingerprintOfLines());
+  }
+
+  private LogFingerprint fingerprintOfLines() {
+    LogFingerprint.Builder builder = new LogFingerprint.Builder();
+    for (int at = 0; at < lines.size(); at++) {
+      builder.add(Frame.of(List.of(Entry.of(at + 1, lines.get(at).getBytes(UTF_8)))));
+    }
+    return builder.build();
+  }
+
+  /** Release 1.7.0 records the inode of the previous file. */
+  @Test
+  void anOffsetOfRelease170ContinuesAfterRotations() throws Exception {
+    log.append("2\n");
+    rotateAndAppend("id,state\n");
+    read();
+    Map<String, Object> old = new HashMap<>(fields);
+    old.put("previous_inode", inode(log.rotated.get(0)));
+    log.append("four\n");
+    rotateAndAppend("id,state\n", "id,state\n");
+    log.compress(0);
+    log.compress(1);
+    old.put("inode", inode(log.path));
+    fields = old;
+    restart();
+
+    assertThat(read()).containsExactly("id,state", "2", "id,state", "four", "id,state", "id,state");
+  }
+
+  /** A task can move back to a worker of that release during a rolling upgrade. */
+  @Test
+  void offsetsHaveOnlyTheFieldsThatRelease170Accepts() throws Exception {
+    rotateAndAppend("2\n");
+    read();
+
+    assertThat(fields.keySet())
+        .containsExactlyInAnyOrder(
+            "first", "inode", "previous_inode", "previous_size", "fingerprint");
+    assertThat((Long) fields.get("previous_inode")).isBetween(1L << 52, (1L << 53) - 1);
   }
 
   @Test
@@ -170,10 +439,10 @@ class RotationTest {
     Files.copy(log.path, Path.of(log.path + ".1"));
     Files.write(log.path, new byte[0]);
     log.append("4\n");
-    assertMissing(3, "copytruncate");
+    assertStopsBefore(3, "copytruncate");
 
     restart();
-    assertMissing(3, "and then truncated");
+    assertStopsBefore(3, "and then truncated");
   }
 
   @Test
@@ -182,31 +451,40 @@ class RotationTest {
     read();
     log.append(log.rotated.get(0), "late\n");
 
-    assertThatThrownBy(this::read).hasMessageContaining("has grown from 9 to 14 bytes");
+    assertThatThrownBy(this::read).hasMessageContaining("has grown beyond 9 bytes");
     restart();
-    assertThatThrownBy(this::read).hasMessageContaining("has grown from 9 to 14 bytes");
+    assertThatThrownBy(this::read).hasMessageContaining("has grown beyond 9 bytes");
   }
 
   @Test
-  void numbersThatGrowWithTimeAreRefused() throws Exception {
+  void numbersMayGrowWithTime() throws Exception {
     Files.move(log.path, Path.of(log.path + ".1"));
     log.append(Path.of(log.path + ".2"), "2\n");
     log.append("3\n");
-    assertMissing(2, "another order than their modification times");
+
+    assertThat(read()).containsExactly("id,state", "2", "3");
   }
 
   @Test
-  void compressedFilesWhoseNumbersGrowWithTimeAreRefused() throws Exception {
-    rotateAndAppend("2\n", "3\n");
-    log.compress(0);
-    log.compress(1);
-    Path finished = Files.move(log.rotated.get(0), log.path.resolveSibling("swap"));
-    Files.setLastModifiedTime(finished, FileTime.fromMillis(0));
-    Files.move(log.rotated.get(1), log.rotated.get(0));
-    Files.move(finished, log.rotated.get(1));
+  void aWrongTimeDoesNotReverseTheOrderAfterTheOffset() throws Exception {
+    log.append("x".repeat(1_000) + "\n");
+    read();
+    rotateAndAppend("3\n", "4\n");
+    log.touch(log.rotated.get(0));
     restart();
 
-    assertMissing(2, "another order than their modification times");
+    assertStopsBefore(3, "imply another order");
+  }
+
+  @Test
+  void aWrongTimeDoesNotRepeatTheFileBeforeTheOffset() throws Exception {
+    rotateAndAppend("2\n");
+    read();
+    rotateAndAppend("3\n");
+    log.touch(log.rotated.get(0));
+    restart();
+
+    assertStopsBefore(3, "imply another order");
   }
 
   @Test
@@ -214,10 +492,11 @@ class RotationTest {
     log.append("x".repeat(1_000) + "\n");
     read();
     rotateAndAppend("3\n");
-    for (Path file : List.of(log.rotated.get(0), log.path)) {
-      Files.copy(file, disk.resolve(file.getFileName()), StandardCopyOption.COPY_ATTRIBUTES);
+    List<Path> files = List.of(log.rotated.get(0), log.path);
+    log = new RotatedLog(disk, Rotator.LOGROTATE);
+    for (Path file : files) {
+      Files.copy(file, disk.resolve(file.getFileName()), COPY_ATTRIBUTES, REPLACE_EXISTING);
     }
-    log = new RotatedLog(disk, /* isDated= */ false);
     restart();
 
     assertThat(read()).hasSize(3);

@@ -163,4 +163,14 @@ class SegmentsTest {
     assertThatThrownBy(() -> append(log, entries)).hasMessageContaining("is a single file");
     assertThatThrownBy(() -> append(directory, entries)).hasMessageContaining("other files");
   }
+
+  @Test
+  void segmentsOfTextAreNotCalledDamaged(@TempDir Path copy) {
+    try (LineSegments text = LineSegments.open(copy, 100, Disk.LOCAL)) {
+      text.apply(Frame.of(List.of(Entry.of(1, new byte[] {'a'}))));
+      text.flush();
+    }
+
+    assertThatThrownBy(() -> LogFiles.verify(copy)).hasMessageContaining("has segments of text");
+  }
 }

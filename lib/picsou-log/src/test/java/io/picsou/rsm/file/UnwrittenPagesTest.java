@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
+import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -22,6 +23,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A connector reads from shared storage, where the pages of an append arrive in any order. */
@@ -37,7 +39,23 @@ class UnwrittenPagesTest {
   }
 
   private LogFollower reader(FileFormat format) {
-    return LogFollower.forConnector(log(), format, FileOffset.after(0), Disk.LOCAL, () -> now);
+    return reader(format, "nfs4");
+  }
+
+  private LogFollower reader(FileFormat format, String fileSystem) {
+    Disk disk =
+        new Disk() {
+          @Override
+          public FileChannel open(Path file, OpenOption... options) throws IOException {
+            return FileChannel.open(file, options);
+          }
+
+          @Override
+          public String fileSystemType(Path file) {
+            return fileSystem;
+          }
+        };
+    return LogFollower.forConnector(log(), format, FileOffset.after(0), disk, () -> now);
   }
 
   private void write(byte[] whole, int from, int to) throws IOException {
@@ -101,6 +119,18 @@ class UnwrittenPagesTest {
           .hasSize(100)
           .allMatch(line -> Arrays.equals(line.payload(), new byte[10_000]));
       assertThat(reader.awaitsFinalBytes()).isFalse();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"ext4, 2", "xfs, 2", "nfs4, 1", "fuse.sshfs, 1"})
+  void onlyZerosThatCanBeAMissingPageDelayALine(String fileSystem, int lines) throws Exception {
+    String withinPage = "a" + "\0".repeat(1_000) + "\n";
+    String endsPage = "b" + "\0".repeat(PAGE - 900) + "\n";
+    Files.writeString(log(), withinPage + endsPage + "\0".repeat(2 * PAGE) + "\n");
+    try (LogFollower reader = reader(FileFormat.LINES, fileSystem)) {
+      assertThat(Logs.readAll(reader, MAX_BYTES)).hasSize(lines);
+      assertThat(reader.awaitsFinalBytes()).isTrue();
     }
   }
 

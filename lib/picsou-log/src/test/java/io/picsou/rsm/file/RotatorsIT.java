@@ -1,0 +1,267 @@
+package io.picsou.rsm.file;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import ch.qos.logback.core.ContextBase;
+import ch.qos.logback.core.encoder.EchoEncoder;
+import ch.qos.logback.core.rolling.RollingFileAppender;
+import ch.qos.logback.core.rolling.SizeAndTimeBasedRollingPolicy;
+import ch.qos.logback.core.util.FileSize;
+import io.picsou.core.entry.Frame;
+import io.picsou.rsm.internal.FileOffset;
+import io.picsou.testkit.InstalledProgram;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import org.apache.logging.log4j.core.LoggerContext;
+import org.apache.logging.log4j.core.config.ConfigurationSource;
+import org.apache.logging.log4j.core.config.xml.XmlConfiguration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Follows logs that the real logrotate, Logback and Log4j 2 rotate, with the names, patterns and
+ * settings of the manual's table. The source starts on a used directory, runs, and is killed.
+ */
+class RotatorsIT {
+  private static final Path CHECKOUT = Path.of("../..");
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
+
+  /** This many lines fill a file of the Java libraries. */
+  private static final int LINES_PER_FILE = 40;
+
+  private static final String FILE_SIZE = "4000";
+
+  @TempDir Path directory;
+  private final List<String> written = new ArrayList<>();
+  private final List<String> read = new ArrayList<>();
+  private FileOffset offset = FileOffset.after(0);
+  private Map<String, ?> fields = Map.of();
+  private RotationFollower source;
+
+  /** A program that writes the log. */
+  private interface Application extends AutoCloseable {
+    void log(String line) throws Exception;
+
+    @Override
+    default void close() {}
+  }
+
+  /** The first quoted text of each column in a row of the manual's table. */
+  private record Row(String names, String pattern, String setting) {
+    static Row of(String rotator) throws IOException {
+      List<String> columns =
+          Files.readAllLines(CHECKOUT.resolve("docs/connectors/rotation.md")).stream()
+              .filter(line -> line.startsWith("| " + rotator + " |"))
+              .flatMap(Pattern.compile(" \\| ")::splitAsStream)
+              .map(column -> column.replaceFirst("[^`]*(?:`([^`]*)`.*)?", "$1"))
+              .toList();
+      return new Row(columns.get(1), columns.get(2), columns.get(3));
+    }
+  }
+
+  @AfterEach
+  void stop() {
+    source.close();
+  }
+
+  private Path log() {
+    return directory.resolve("app.log");
+  }
+
+  private void start(Row row) {
+    Path pattern = directory.resolve(row.pattern());
+    // The source's waits are ten times shorter, which only makes its races more likely.
+    source =
+        new RotationFollower(
+            log(), pattern, offset, fields, Disk.LOCAL, () -> 10 * System.nanoTime());
+  }
+
+  private void write(Application application, int files) throws Exception {
+    for (int count = 0; count < files * LINES_PER_FILE; count++) {
+      String line = "%099d".formatted(written.size() + 1);
+      written.add(line);
+      application.log(line);
+      if (source != null && count % 10 == 0) {
+        readOnce(Duration.ZERO);
+      }
+    }
+  }
+
+  private void readOnce(Duration timeout) throws InterruptedException {
+    Frame frame = source.read(2_000, timeout);
+    if (frame != null) {
+      frame.entries().forEach(entry -> read.add(new String(entry.payload(), UTF_8)));
+      offset = source.offsetAfter(frame.last());
+      fields = source.offsetFields();
+    }
+  }
+
+  private void readAll() throws InterruptedException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (read.size() < written.size() && System.nanoTime() - deadline < 0) {
+      readOnce(Duration.ofMillis(100));
+    }
+    assertThat(read).isEqualTo(written);
+  }
+
+  private void follow(Application application, Row row) throws Exception {
+    write(application, 3);
+    start(row);
+    readAll();
+    for (int round = 0; round < 3; round++) {
+      FileOffset committed = offset;
+      Map<String, ?> committedFields = fields;
+      write(application, 2);
+      readAll();
+      source.close();
+      write(application, 2);
+      offset = committed;
+      fields = committedFields;
+      read.subList((int) committed.sequence(), read.size()).clear();
+      start(row);
+      readAll();
+    }
+    assertThat(directory).isDirectoryContaining("glob:**.gz");
+  }
+
+  @Test
+  void logback() throws Exception {
+    Row row = Row.of("Logback and Spring Boot");
+    ContextBase context = new ContextBase();
+    RollingFileAppender<String> appender = new RollingFileAppender<>();
+    appender.setContext(context);
+    appender.setFile(log().toString());
+    appender.setEncoder(new EchoEncoder<>());
+    SizeAndTimeBasedRollingPolicy<String> policy = new SizeAndTimeBasedRollingPolicy<>();
+    policy.setContext(context);
+    policy.setParent(appender);
+    policy.setFileNamePattern(directory + "/" + row.names());
+    policy.setMaxFileSize(FileSize.valueOf(FILE_SIZE));
+    policy.setMaxHistory(7);
+    policy.start();
+    appender.setRollingPolicy(policy);
+    appender.start();
+    try {
+      follow(appender::doAppend, row);
+    } finally {
+      appender.stop();
+      context.stop();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"Log4j 2", "Log4j 2 without a date"})
+  void log4j(String rotator) throws Exception {
+    Row row = Row.of(rotator);
+    try (Application application = log4j(row.names(), row.setting())) {
+      follow(application, row);
+    }
+  }
+
+  /** Release 1.7.0 has advised this setting. */
+  @Test
+  void log4jThatCountsDown() throws Exception {
+    Row row = Row.of("Log4j 2");
+    try (Application application = log4j(row.names(), "fileIndex=\"min\"")) {
+      follow(application, row);
+    }
+  }
+
+  @Test
+  void log4jWithoutTheManualsSettingDeletesFilesOfABusyDay() throws Exception {
+    Row row = Row.of("Log4j 2");
+    Files.writeString(log(), "yesterday\n");
+    written.add("yesterday");
+    start(row);
+    readAll();
+    source.close();
+    Files.write(
+        directory.resolve("app-2020-01-01-1.log.gz"), RotatedLog.gzip(Files.readAllBytes(log())));
+    Files.delete(log());
+    // A fixed date keeps midnight from dividing the files.
+    try (Application application = log4j("app-2020-01-02-%i.log.gz", "")) {
+      for (int file = 0; file < FileSeries.LOG4J_MAX + 4; file++) {
+        write(application, 1);
+        TimeUnit.MILLISECONDS.sleep(20); // The kernel's clock for files has ticks of up to 10 ms.
+      }
+    }
+    start(row);
+
+    assertThatThrownBy(this::readAll).hasMessageContaining(row.setting());
+    assertThat(read).containsExactly("yesterday");
+  }
+
+  private Application log4j(String names, String setting) throws IOException {
+    String xml =
+        """
+        <Configuration><Appenders><RollingFile name="file" fileName="%s" filePattern="%s/%s">
+        <PatternLayout pattern="%%m%%n"/><SizeBasedTriggeringPolicy size="%s"/><DefaultRolloverStrategy %s/>
+        </RollingFile></Appenders><Loggers><Root level="info"><AppenderRef ref="file"/></Root></Loggers></Configuration>
+        """
+            .formatted(log(), directory, names, FILE_SIZE, setting);
+    LoggerContext context = new LoggerContext(directory.toString());
+    context.start(
+        new XmlConfiguration(
+            context, new ConfigurationSource(new ByteArrayInputStream(xml.getBytes(UTF_8)))));
+    return new Application() {
+      @Override
+      public void log(String line) {
+        context.getRootLogger().info(line);
+      }
+
+      @Override
+      public void close() {
+        context.stop(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+      }
+    };
+  }
+
+  /**
+   * The first is logrotate's own main file. Its dates get seconds here, so that the test need not
+   * take days.
+   */
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(strings = {"weekly\nrotate 4\ncreate\ndateext\ndateformat -%Y%m%d-%s", ""})
+  void logrotate(String mainFile) throws Exception {
+    Row row = Row.of("logrotate");
+    String example = Files.readString(CHECKOUT.resolve("examples/logrotate/orders"));
+    assertThat(example).contains(row.setting());
+    Path rules = Files.createDirectory(directory.resolve("etc")).resolve("logrotate.conf");
+    Files.writeString(
+        rules, mainFile + "\n" + example.replace("/tmp/picsou/a-?.txt", log().toString()));
+    Files.setPosixFilePermissions(rules, PosixFilePermissions.fromString("rw-r--r--"));
+    String program = InstalledProgram.find("logrotate", "logrotate").toString();
+    List<String> command =
+        List.of(program, "--force", "--state", rules + ".state", rules.toString());
+
+    follow(
+        line -> {
+          if (written.size() % LINES_PER_FILE == 0) {
+            TimeUnit.SECONDS.sleep(mainFile.isEmpty() ? 0 : 1);
+            Process process = new ProcessBuilder(command).inheritIO().start();
+            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(process.exitValue()).isZero();
+          }
+          Files.writeString(log(), line + "\n", CREATE, APPEND);
+        },
+        row);
+  }
+}
