@@ -93,13 +93,16 @@ final class OffsetSearch {
     if (matching.size() == 1 && isDistinct(matching.get(0), byMatch.get(Match.OTHER).isEmpty())) {
       return OptionalInt.of(matching.get(0));
     }
-    // Each of these is considered only if no candidate of the earlier kinds exists.
-    for (Match weak : List.of(Match.UNKNOWN, Match.ALIKE, Match.GROWN)) {
-      if (!byMatch.get(weak).isEmpty()) {
-        return withInode(byMatch.get(weak));
-      }
+    List<Integer> unknown = byMatch.get(Match.UNKNOWN);
+    if (unknown.isEmpty()) {
+      return withInode(alike.isEmpty() ? byMatch.get(Match.GROWN) : alike);
     }
-    return OptionalInt.empty();
+    // A rotator that has deleted the predecessor may have deleted the file too, and a later file
+    // may have got its inode.
+    if (marks.previous().isComplete() && order.predecessor(unknown.get(0)).isEmpty()) {
+      unknown.remove(0);
+    }
+    return withInode(unknown);
   }
 
   private OptionalInt withInode(List<Integer> indexes) {

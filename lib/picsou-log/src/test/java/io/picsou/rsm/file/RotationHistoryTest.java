@@ -177,6 +177,9 @@ class RotationHistoryTest {
           || !log.isCompressed(index)) {
         return;
       }
+      if (rotator == Rotator.KUBELET) {
+        return; // The file would get the time of its late compression, which stops the source.
+      }
       if (rotator == Rotator.LOGBACK && index == log.rotated.size() - 1) {
         log.interruptCompression();
       } else if (log.rotated.size() - index > 1) {
@@ -297,7 +300,7 @@ class RotationHistoryTest {
       long sequence = committed.position().sequence();
       if (linesAtRotation.size() > 1 && sequence > 0 && random.nextBoolean()) {
         boolean isPassed = linesAtRotation.get(0) < sequence;
-        if (isPassed || deletesUnreadFiles) {
+        if (isPassed || (deletesUnreadFiles && !mayBeMistaken())) {
           hasLostLines |= !isPassed;
           log.deleteOldest();
           linesDeleted = linesAtRotation.remove(0);
@@ -313,6 +316,15 @@ class RotationHistoryTest {
           LogFiles.trim(copy, bases.higher(bases.first()), 0);
         }
       }
+    }
+
+    /** The manual lists this limit: another file can be taken for that of the committed offset. */
+    private boolean mayBeMistaken() {
+      long first = RotationMarks.of(committed.fields()).first();
+      List<String> lines =
+          written.toString().lines().limit(committed.position().sequence()).skip(first - 1).toList();
+      boolean isInHeader = first > 1 && committed.position().position() == header.length();
+      return !isInHeader && lines.stream().skip(1).noneMatch(line -> line.matches(".*[0-9]"));
     }
 
     private String copied() throws IOException {
