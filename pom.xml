@@ -20,6 +20,7 @@
   <modules>
     <module>lib/picsou-bom</module>
     <module>lib/picsou-common</module>
+    <module>lib/picsou-grpc-stand-ins</module>
     <module>lib/picsou-testkit</module>
     <module>lib/picsou-core</module>
     <module>lib/picsou-strategies</module>

@@ -63,6 +63,14 @@
       <artifactId>picsou-etcd</artifactId>
       <scope>runtime</scope>
     </dependency>
+    <!-- It is optional, so that it gets into the plugin archive, but not into applications that depend on this module. -->
+    <dependency>
+      <groupId>io.picsou</groupId>
+      <artifactId>picsou-grpc-stand-ins</artifactId>
+      <version>${project.version}</version>
+      <scope>runtime</scope>
+      <optional>true</optional>
+    </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
       <artifactId>connect-api</artifactId>

@@ -18,7 +18,7 @@ find {.,lib,tools}/*/src/test/java -name '*Test.java' -o -name '*IT.java' | sort
     lib/picsou-pair/* | */cli/connect/* | */it/pair/*) subject=pair ;;
     lib/picsou-etcd* | tools/picsou-cli/*) subject=etcd ;;
     picsou-connect-* | lib/picsou-connect-config/* | lib/picsou-log/* | lib/picsou-chains/* | lib/picsou-runner/*) subject=connect ;;
-    lib/picsou-testkit/* | integration-tests/*) subject=connect ;;
+    lib/picsou-grpc-stand-ins/* | lib/picsou-testkit/* | integration-tests/*) subject=connect ;;
     *) die "$file has no subject; add its module to this script" ;;
   esac
   echo "$subject $file"

@@ -70,6 +70,21 @@
       <outputDirectory>lib</outputDirectory>
       <fileMode>0644</fileMode>
       <useProjectArtifact>true</useProjectArtifact>
+      <excludes>
+        <exclude>io.picsou:picsou-grpc-stand-ins</exclude>
+      </excludes>
+    </dependencySet>
+    <!-- A worker searches a plugin's jars in the order of their names. The stand-ins come last, so that a user's jar can
+         provide the real classes. -->
+    <dependencySet>
+      <scope>runtime</scope>
+      <outputDirectory>lib</outputDirectory>
+      <outputFileNameMapping>zz-${artifact.artifactId}-${artifact.version}.jar</outputFileNameMapping>
+      <fileMode>0644</fileMode>
+      <useProjectArtifact>false</useProjectArtifact>
+      <includes>
+        <include>io.picsou:picsou-grpc-stand-ins</include>
+      </includes>
     </dependencySet>
   </dependencySets>
 </assembly>

@@ -159,7 +159,7 @@ class DistIT {
     String files = run("sh", "-c", list + " \"$0\"", archive.toString());
 
     assertThat(files.lines().filter(file -> file.endsWith(".jar")))
-        .map(jar -> jar.replaceAll(".*/|-linux-\\w+", ""))
+        .map(jar -> jar.replaceAll(".*/(zz-)?|-linux-\\w+", ""))
         .containsExactlyInAnyOrderElementsOf(expected);
   }
 

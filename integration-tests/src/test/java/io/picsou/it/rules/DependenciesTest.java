@@ -158,6 +158,18 @@ class DependenciesTest {
     noClasses().that(not(DEPRECATED)).should().dependOnClassesThat(DEPRECATED).check(CLASSES);
   }
 
+  /** By itself, gRPC would use the netty-tcnative on a worker's class path. */
+  @Test
+  void onlyGrpcTlsSelectsTheTlsImplementation() {
+    noClasses()
+        .that()
+        .doNotHaveSimpleName("GrpcTls")
+        .should()
+        .dependOnClassesThat()
+        .haveSimpleName("GrpcSslContexts")
+        .check(CLASSES);
+  }
+
   @Test
   void packagesHaveNoCycles() {
     slices().assignedFrom(new Packages()).should().beFreeOfCycles().check(CLASSES);

@@ -2,6 +2,7 @@ package io.picsou.connect.sink;
 
 import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.PluginVersion;
+import io.picsou.transport.internal.isolation.GrpcProviders;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,11 @@ import org.slf4j.LoggerFactory;
  */
 abstract class AbstractSinkConnector extends SinkConnector {
   private static final Logger LOG = LoggerFactory.getLogger(AbstractSinkConnector.class);
+
+  static {
+    // A worker instantiates each connector when it scans the plugin, before any task uses gRPC.
+    GrpcProviders.isolate();
+  }
 
   private final ConnectorSettings settings;
   private final Class<? extends Task> singleReplicaTask;

@@ -5,6 +5,7 @@ import io.picsou.connect.config.PluginVersion;
 import io.picsou.connect.config.ReplicaTasks;
 import io.picsou.connect.config.internal.RsmReplicas;
 import io.picsou.connect.source.internal.records.OffsetValidator;
+import io.picsou.transport.internal.isolation.GrpcProviders;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -22,6 +23,11 @@ import org.slf4j.LoggerFactory;
  */
 abstract class AbstractSourceConnector extends SourceConnector {
   private static final Logger LOG = LoggerFactory.getLogger(AbstractSourceConnector.class);
+
+  static {
+    // A worker instantiates each connector when it scans the plugin, before any task uses gRPC.
+    GrpcProviders.isolate();
+  }
 
   private final ConnectorSettings settings;
   private final Class<? extends Task> task;

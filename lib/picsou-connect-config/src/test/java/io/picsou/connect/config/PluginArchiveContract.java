@@ -58,7 +58,7 @@ public abstract class PluginArchiveContract {
     assertThat(List.of(text("doc/NOTICE").split("[\\s,]+")))
         .containsAll(
             libraries().stream()
-                .filter(name -> !name.startsWith("picsou-"))
+                .filter(name -> !name.matches("(zz-)?picsou-.*"))
                 .map(name -> name.replaceFirst("(-linux-\\w+)?\\.jar$", ""))
                 .toList());
   }

@@ -1,6 +1,5 @@
 package io.picsou.rsm.etcd;
 
-import io.grpc.netty.GrpcSslContexts;
 import io.grpc.util.AdvancedTlsX509TrustManager;
 import io.grpc.util.AdvancedTlsX509TrustManager.SslSocketAndEnginePeerVerifier;
 import io.grpc.util.AdvancedTlsX509TrustManager.Verification;
@@ -8,6 +7,7 @@ import io.netty.handler.ssl.JdkSslContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.picsou.transport.internal.isolation.GrpcTls;
 import io.picsou.transport.internal.tls.ReloadingSslContext;
 import io.picsou.transport.internal.tls.ReloadingValue;
 import io.picsou.transport.internal.tls.StoreSettings;
@@ -72,8 +72,7 @@ final class EtcdTls {
 
   /** Returns a context for connections to this host, whose name must be in its certificate. */
   SslContext context(String host) {
-    return new ReloadingSslContext<>(
-        files, content -> context(host, content, GrpcSslContexts::configure));
+    return new ReloadingSslContext<>(files, content -> context(host, content, GrpcTls::configure));
   }
 
   /** Returns a factory for HTTPS connections to this host, with the current files. */

@@ -1,6 +1,5 @@
 package io.picsou.transport.internal.handshake;
 
-import io.grpc.netty.GrpcSslContexts;
 import io.grpc.util.AdvancedTlsX509TrustManager;
 import io.grpc.util.AdvancedTlsX509TrustManager.Verification;
 import io.netty.handler.ssl.ClientAuth;
@@ -8,6 +7,7 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.picsou.transport.TlsFiles;
 import io.picsou.transport.internal.config.LinkKeys;
+import io.picsou.transport.internal.isolation.GrpcTls;
 import io.picsou.transport.internal.pem.TlsSource;
 import io.picsou.transport.internal.tls.ReloadingSslContext;
 import io.picsou.transport.internal.tls.ReloadingValue;
@@ -76,7 +76,7 @@ public final class TlsContexts {
               .setVerification(Verification.CERTIFICATE_ONLY_VERIFICATION)
               .build();
       trust.updateTrustCredentials(loader.trusted().toArray(X509Certificate[]::new));
-      return GrpcSslContexts.configure(builder).trustManager(trust).protocols(PROTOCOL).build();
+      return GrpcTls.configure(builder).trustManager(trust).protocols(PROTOCOL).build();
     } catch (IOException | GeneralSecurityException e) {
       throw certificate.invalid("cannot be used: " + e);
     }
