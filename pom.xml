@@ -44,6 +44,7 @@
     <!-- These come before picsou-bench, whose tests start brokers. -->
     <module>integration-tests/kafka-dist</module>
     <module>integration-tests/kafka-newest</module>
+    <module>integration-tests/foreign-libs</module>
     <module>tools/picsou-bench</module>
     <module>integration-tests</module>
   </modules>
@@ -73,6 +74,12 @@
     <kafka.newest.zstd.version>1.5.7-17</kafka.newest.zstd.version>
     <kafka.jackson.version>2.16.2</kafka.jackson.version>
     <kafka.newest.jackson.version>2.21.7</kafka.newest.jackson.version>
+    <!-- The libraries that tests add to a worker's class path. They must differ from those of the plugins. -->
+    <foreign.grpc.version>1.76.0</foreign.grpc.version>
+    <foreign.guava.version>32.1.3-jre</foreign.guava.version>
+    <foreign.netty.version>4.1.100.Final</foreign.netty.version>
+    <foreign.protobuf.version>4.31.1</foreign.protobuf.version>
+    <foreign.opentelemetry.version>2.16.0-alpha</foreign.opentelemetry.version>
     <scala.version>2.13.12</scala.version>
     <jetcd.version>0.8.7</jetcd.version>
     <!-- The version that this jetcd depends on. Only tests use it. -->

@@ -66,7 +66,7 @@
       <type>pom</type>
       <scope>test</scope>
     </dependency>
-    <!-- These two only determine the build order. Their jars run in separate processes. -->
+    <!-- These three only determine the build order. Their jars run in separate processes. -->
     <dependency>
       <groupId>io.picsou</groupId>
       <artifactId>kafka-dist</artifactId>
@@ -83,6 +83,19 @@
     <dependency>
       <groupId>io.picsou</groupId>
       <artifactId>kafka-newest</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.picsou</groupId>
+      <artifactId>foreign-libs</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
@@ -114,6 +127,12 @@
       <version>${japicmp.version}</version>
       <scope>test</scope>
     </dependency>
+    <!-- Generates certificates. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-pkitesting</artifactId>
+      <scope>test</scope>
+    </dependency>
     <!-- For the fixture SlowDisk. -->
     <dependency>
       <groupId>net.java.dev.jna</groupId>
@@ -136,6 +155,7 @@
           <systemPropertyVariables>
             <picsou.it.kafka-libs>${project.basedir}/kafka-dist/target/libs</picsou.it.kafka-libs>
             <picsou.it.newest-kafka-libs>${project.basedir}/kafka-newest/target/libs</picsou.it.newest-kafka-libs>
+            <picsou.it.foreign-libs>${project.basedir}/foreign-libs/target/libs</picsou.it.foreign-libs>
             <picsou.it.jmx-exporter>${project.basedir}/kafka-newest/target/jmx-exporter/jmx_prometheus_javaagent.jar</picsou.it.jmx-exporter>
             <picsou.it.file-plugins>${project.basedir}/kafka-dist/target/plugins</picsou.it.file-plugins>
             <picsou.it.examples>${project.basedir}/../examples</picsou.it.examples>
