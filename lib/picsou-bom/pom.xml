@@ -67,6 +67,11 @@
       </dependency>
       <dependency>
         <groupId>io.picsou</groupId>
+        <artifactId>picsou-grpc-stand-ins</artifactId>
+        <version>${revision}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.picsou</groupId>
         <artifactId>picsou-log</artifactId>
         <version>${revision}</version>
       </dependency>
