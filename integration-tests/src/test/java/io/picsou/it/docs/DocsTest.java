@@ -159,6 +159,30 @@ class DocsTest {
   }
 
   @Test
+  void thePlatformsPageNamesTheTestedKafkaReleases() throws IOException {
+    List<String> releases =
+        Pattern.compile("<kafka(?:\\.newest)?\\.version>(\\d+\\.\\d+)")
+            .matcher(Files.readString(ROOT.resolve("pom.xml")))
+            .results()
+            .map(match -> match.group(1))
+            .toList();
+
+    assertThat(releases).hasSize(2);
+    assertThat(ROOT.resolve("docs/guides/platforms.md"))
+        .content()
+        .contains("| Apache Kafka " + String.join(" and ", releases) + ",");
+  }
+
+  /** Strimzi's Metrics Reporter would export none of the series that the alerts read. */
+  @ParameterizedTest
+  @ValueSource(strings = {"connect-a.yaml", "connect-b.yaml"})
+  void strimziWorkersUseTheJmxExporter(String example) {
+    assertThat(ROOT.resolve("examples/kubernetes").resolve(example))
+        .content()
+        .contains("type: jmxPrometheusExporter");
+  }
+
+  @Test
   void theIndexListsEveryPage() throws IOException {
     Path docs = ROOT.resolve("docs");
     List<String> names =
