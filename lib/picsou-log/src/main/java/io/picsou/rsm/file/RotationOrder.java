@@ -265,7 +265,7 @@ final class RotationOrder {
     for (int index = from; index < files.size(); index++) {
       ListedFile file = files.get(index);
       if (index >= firstCheckedGap && gaps.containsKey(index)) {
-        throw new RotationException(gaps.get(index) + ". Restore it, and restart the task.");
+        throw new RotationException(gaps.get(index) + ". Restore what is missing, or name the next line in the offset.");
       }
       if (isExtra(index, previous)) {
         requireCopy(index);
