@@ -83,8 +83,7 @@ final class OffsetSearch {
     if (!same.isEmpty()) {
       return same.size() == 1 ? OptionalInt.of(same.get(0)) : withInode(same);
     }
-    // If the predecessor had only the header, the file of any quiet day looks like it.
-    if (alike.size() == 1 && !order.beginsWith(alike.get(0), marks.previous())) {
+    if (alike.size() == 1 && isConfirmedByContent(alike.get(0))) {
       return OptionalInt.of(alike.get(0));
     }
     if (!marks.previous().isComplete() && withInode(alike).isPresent()) {
@@ -103,6 +102,16 @@ final class OffsetSearch {
       unknown.remove(0);
     }
     return withInode(unknown);
+  }
+
+  /**
+   * Returns whether a predecessor with the recorded content is the recorded one. Only a compression
+   * explains another time, and the file of any quiet day looks like one with only the header.
+   */
+  private boolean isConfirmedByContent(int index) throws IOException {
+    return !marks.previous().isComplete()
+        || (order.get(order.predecessor(index).orElseThrow()).isCompressed()
+            && !order.beginsWith(index, marks.previous()));
   }
 
   private OptionalInt withInode(List<Integer> indexes) {

@@ -265,7 +265,8 @@ final class RotationOrder {
     for (int index = from; index < files.size(); index++) {
       ListedFile file = files.get(index);
       if (index >= firstCheckedGap && gaps.containsKey(index)) {
-        throw new RotationException(gaps.get(index) + ". Restore what is missing, or name the next line in the offset.");
+        throw new RotationException(
+            gaps.get(index) + ". Restore what is missing, or name the next line in the offset.");
       }
       if (isExtra(index, previous)) {
         requireCopy(index);

@@ -322,7 +322,12 @@ class RotationHistoryTest {
     private boolean mayBeMistaken() {
       long first = RotationMarks.of(committed.fields()).first();
       List<String> lines =
-          written.toString().lines().limit(committed.position().sequence()).skip(first - 1).toList();
+          written
+              .toString()
+              .lines()
+              .limit(committed.position().sequence())
+              .skip(first - 1)
+              .toList();
       boolean isInHeader = first > 1 && committed.position().position() == header.length();
       return !isInHeader && lines.stream().skip(1).noneMatch(line -> line.matches(".*[0-9]"));
     }
