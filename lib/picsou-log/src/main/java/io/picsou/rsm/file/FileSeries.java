@@ -21,6 +21,9 @@ final class FileSeries {
   /** The number of files that Log4j 2 keeps of each period by default. */
   static final int LOG4J_MAX = 7;
 
+  /** The longest step of the clock from which Linux takes the times of files. */
+  private static final Duration CLOCK_TICK = Duration.ofMillis(10);
+
   /** A date with a day has this many digits. */
   private static final int DATE_DIGITS = 8;
 
@@ -52,9 +55,14 @@ final class FileSeries {
   private final Reading reading;
   private final boolean isUsualReading;
   private final boolean hasCounters;
+  private final boolean hasCurrent;
   private final long lowestCounter;
 
-  FileSeries(List<ListedFile> files) {
+  /**
+   * @param hasCurrent whether the application writes to a file that is renamed later
+   */
+  FileSeries(List<ListedFile> files, boolean hasCurrent) {
+    this.hasCurrent = hasCurrent;
     RotatedName sample = files.get(0).name();
     // Hours and minutes are padded to two digits.
     boolean isCounted =
@@ -207,7 +215,13 @@ final class FileSeries {
       return isDense ? Math.abs(next.lastNumber() - name.lastNumber()) - 1 : 0;
     }
     if (reading.countsDown()) {
-      return Math.max(0, name.lastNumber() - 1);
+      // One file shows no direction. Log4j 2 counts up, and normally has an extension after that.
+      boolean mayCountUp = members.size() == 1 && !name.stem().endsWith(name.lastDigits());
+      return mayCountUp ? 0 : Math.max(0, name.lastNumber() - 1);
+    }
+    // Log4j 2 does not reset the counter if it writes directly to the final names.
+    if (next != null && !hasCurrent && next.lastNumber() == name.lastNumber() + 1) {
+      return 0;
     }
     // If no period begins with 0 or 1, the number is not a counter that is reset.
     return next == null || lowestCounter > 1 ? 0 : Math.max(0, next.lastNumber() - lowestCounter);
@@ -231,10 +245,16 @@ final class FileSeries {
             && !differByCounter(before, first)
             && differByCounter(first, members.get(last))
             && (last + 1 == members.size() || !differByCounter(first, members.get(last + 1)));
+    // A later gzip changes the files too, but keeps their modification times.
+    ListedFile newest = members.get(last);
+    boolean wasCompressedLater =
+        newest.isCompressed()
+            && newest.changed().toMillis() - newest.modified().toMillis() > CLOCK_TICK.toMillis();
     // A chmod or a restore would also have changed the file of the earlier period.
     return isFullPeriod
-        && first.changed().compareTo(members.get(last - 1).modified()) > 0
-        && before.changed().compareTo(members.get(last - 1).modified()) <= 0
+        && !wasCompressedLater
+        && first.changed().compareTo(members.get(last - 2).modified()) > 0
+        && before.changed().compareTo(members.get(last - 2).modified()) <= 0
         && first.changed().compareTo(members.get(last).changed()) <= 0;
   }
 }

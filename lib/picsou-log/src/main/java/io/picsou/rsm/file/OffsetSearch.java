@@ -71,6 +71,25 @@ final class OffsetSearch {
 
   /** Returns the index of the file, or nothing if the evidence does not single one out. */
   OptionalInt find() throws IOException {
+    OptionalInt original = withInode(matching);
+    List<Integer> backups = new ArrayList<>();
+    for (int index : matching) {
+      if (original.orElse(index) != index
+          && new Backups(contents).mayBeBackup(order.get(index), order.get(original.getAsInt()))) {
+        backups.add(index);
+      }
+    }
+    // A rotation keeps the inode, unless it compresses the file.
+    if (!backups.isEmpty()
+        && backups.size() == matching.size() - 1
+        && backups.stream().noneMatch(index -> order.get(index).isCompressed())) {
+      return original;
+    }
+    OptionalInt found = select();
+    return backups.contains(found.orElse(-1)) ? OptionalInt.empty() : found;
+  }
+
+  private OptionalInt select() throws IOException {
     Map<Match, List<Integer>> byMatch = new EnumMap<>(Match.class);
     for (Match match : Match.values()) {
       byMatch.put(match, new ArrayList<>());
@@ -86,8 +105,10 @@ final class OffsetSearch {
     if (alike.size() == 1 && isConfirmedByContent(alike.get(0))) {
       return OptionalInt.of(alike.get(0));
     }
-    if (!marks.previous().isComplete() && withInode(alike).isPresent()) {
-      return withInode(alike);
+    if (!marks.previous().isComplete() && !alike.isEmpty()) {
+      // A compressed candidate may be the file, whose inode a later one has got.
+      return withInode(
+          alike.stream().takeWhile(index -> !order.get(index).isCompressed()).toList());
     }
     if (matching.size() == 1 && isDistinct(matching.get(0), byMatch.get(Match.OTHER).isEmpty())) {
       return OptionalInt.of(matching.get(0));
@@ -123,6 +144,14 @@ final class OffsetSearch {
     return order.get(index).inode() == marks.inode() && !order.get(index).isCompressed();
   }
 
+  private boolean hasContent(ListedFile file) throws IOException {
+    try {
+      return !contents.isEmpty(file);
+    } catch (AccessDeniedException e) {
+      return false;
+    }
+  }
+
   /** Returns whether the only file with the offset's bytes is more than one that begins alike. */
   private boolean isDistinct(int index, boolean mayFollowPredecessor) throws IOException {
     boolean isLong = offset.position() >= DISTINCT_BYTES;
@@ -133,7 +162,7 @@ final class OffsetSearch {
     }
     // Only a common header would be in every file.
     for (int other = 0; other < order.size(); other++) {
-      if (other != index && !order.isExtra(other, null) && !contents.isEmpty(order.get(other))) {
+      if (other != index && !order.isExtra(other, null) && hasContent(order.get(other))) {
         return true;
       }
     }

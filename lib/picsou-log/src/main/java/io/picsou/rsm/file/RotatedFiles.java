@@ -6,6 +6,7 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
@@ -33,6 +34,13 @@ final class RotatedFiles {
 
   Optional<ListedFile> current() throws IOException {
     return ListedFile.at(current, null);
+  }
+
+  Optional<FileTime> directoryModified() throws IOException {
+    Path directory = pattern.getParent();
+    return Files.isDirectory(directory)
+        ? Optional.of(Files.getLastModifiedTime(directory))
+        : Optional.empty();
   }
 
   /**

@@ -56,10 +56,12 @@ record RotatedName(
       }
       String shape = withoutNumbers(stem);
       boolean isTemporary = TEMPORARY.matcher(stem).find();
+      // The name differs from the current one, or from a rotated one, in a number of the former.
       boolean isOfNeighbor =
           shape.startsWith(currentShape)
-              && shape.length() > currentShape.length()
-              && !stem.startsWith(current);
+              && (shape.length() > currentShape.length() || isCounter(digits))
+              && (!stem.startsWith(current)
+                  || (isDigit(stem, current.length() - 1) && isDigit(stem, current.length())));
       boolean hasOtherWord =
           !words.containsAll(matches(WORD, isTemporary ? stem.replace(".tmp", "") : stem));
       return Optional.of(

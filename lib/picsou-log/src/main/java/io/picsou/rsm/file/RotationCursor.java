@@ -41,6 +41,11 @@ final class RotationCursor implements Closeable {
 
   private static final Duration LISTING_INTERVAL_PER_FILE = Duration.ofMillis(1).dividedBy(4);
 
+  /** From this number of files on, a directory that has not changed is listed only rarely. */
+  private static final int MANY_FILES = 500;
+
+  private static final Duration QUIET_TIME = Duration.ofSeconds(30);
+
   private static final String RESTORE = " Restore that file, and restart the task.";
 
   private final Path path;
@@ -76,6 +81,10 @@ final class RotationCursor implements Closeable {
   private int index;
 
   private long nextListingNanos;
+
+  /** The directory's time before a listing in which no file followed this one, or null. */
+  private FileTime quietDirectory;
+
   private volatile long rotatedBytesAhead;
 
   /** This is null until the files have been listed. */
@@ -115,6 +124,7 @@ final class RotationCursor implements Closeable {
     if (!list()) {
       return false;
     }
+    order.requireCurrentIsNewest();
     RotationOrder.Start start = order.start();
     OptionalInt first = order.firstFrom(start.index());
     hasContent = first.isPresent();
@@ -140,6 +150,7 @@ final class RotationCursor implements Closeable {
     if (!list()) {
       return false;
     }
+    order.requireCurrentIsNewest();
     OptionalInt first = order.firstFrom(0);
     hasContent = first.isPresent();
     if (first.isPresent()) {
@@ -316,6 +327,18 @@ final class RotationCursor implements Closeable {
 
   /** Lists the files, and holds the next one. Returns whether that has content. */
   private boolean look() throws IOException, RotationException {
+    long overdue = nanoTime.getAsLong() - nextListingNanos;
+    if (overdue < 0) {
+      return false;
+    }
+    // A new file changes the directory's time, unless it comes within the same tick of the clock.
+    Optional<FileTime> directory = rotated.directoryModified();
+    if (directory.isPresent()
+        && directory.get().equals(quietDirectory)
+        && overdue < QUIET_TIME.toNanos()) {
+      return false;
+    }
+    quietDirectory = null;
     if (!list()) {
       return false;
     }
@@ -330,6 +353,9 @@ final class RotationCursor implements Closeable {
       }
       if (next.isEmpty()) {
         switching.cancel();
+      }
+      if (index == listing.size() - 1 && seen.isRotated() && listing.size() >= MANY_FILES) {
+        quietDirectory = directory.orElse(null);
       }
       isUsable = true;
       return next.isPresent();
@@ -526,6 +552,7 @@ final class RotationCursor implements Closeable {
 
   /** Lets the next call list the files at once. */
   void expireListing() {
+    quietDirectory = null;
     nextListingNanos = nanoTime.getAsLong();
   }
 

@@ -48,7 +48,7 @@ final class RotationOrder {
   /** For the index of a file, why a file before it is missing. */
   private final TreeMap<Integer, String> gaps = new TreeMap<>();
 
-  /** The files that lie between two others which have no room for them. */
+  /** The backups, and the files that lie between two others whose counters leave no room. */
   private final BitSet surplus = new BitSet();
 
   private final long[] bytesFrom;
@@ -64,7 +64,9 @@ final class RotationOrder {
         shapes.computeIfAbsent(file.name().shape(), shape -> new ArrayList<>()).add(file);
       }
     }
-    List<FileSeries> all = shapes.values().stream().map(FileSeries::new).toList();
+    boolean hasCurrent = listed.stream().anyMatch(each -> !each.isRotated());
+    List<FileSeries> all =
+        shapes.values().stream().map(each -> new FileSeries(each, hasCurrent)).toList();
     for (FileSeries each : all) {
       each.members().forEach(member -> series.put(member, each));
       runs.add(each.members());
@@ -79,6 +81,7 @@ final class RotationOrder {
       bytesFrom[index] = bytesFrom[index + 1] + (file.isRotated() ? file.size() : 0);
     }
     all.forEach(this::findGaps);
+    surplus.or(new Backups(contents).findAmong(files));
   }
 
   private void mergeByTime(List<List<ListedFile>> runs) {
@@ -201,7 +204,7 @@ final class RotationOrder {
       FileSeries own = series.get(file);
       if (isExtra(index, null) && !isForeignLog()) {
         if (start.index() == index) {
-          start = new Start(index + 1, file + " is not named like a rotated file of this log");
+          start = new Start(index + 1, file + " is a backup, or belongs to another log");
         }
         continue;
       }
@@ -217,7 +220,34 @@ final class RotationOrder {
         start = new Start(index + 1, file + " is compressed in another format than gzip");
       }
     }
+    int last = files.size() - 1;
+    if (start.index() == last - 1
+        && new Backups(contents).mayBeBackup(files.get(last - 1), files.get(last))) {
+      return new Start(last, files.get(last - 1) + " is a backup of it");
+    }
     return start;
+  }
+
+  /**
+   * Without an offset, only the times show that counters grow. They do not if the current file is
+   * older than rotated ones, as after a copy of the directory, or if the names are used in a
+   * circle.
+   */
+  void requireCurrentIsNewest() throws RotationException {
+    ListedFile current = files.get(files.size() - 1);
+    for (FileSeries each : Set.copyOf(series.values())) {
+      List<ListedFile> members = each.members();
+      if (!current.isRotated()
+          && current.size() > 0
+          && !each.isUsualReading()
+          && members.size() > 1) {
+        // The newest one may have been compressed after the last write to the current file.
+        ListedFile before = members.get(members.size() - 2);
+        if (!before.name().isForeign() && before.isNewerThan(current)) {
+          throw contradiction(before, current);
+        }
+      }
+    }
   }
 
   /** Returns whether no file has a name that the settings predict, not even the current one. */
@@ -248,11 +278,11 @@ final class RotationOrder {
 
   /** Returns the first file with content after the one at an index. */
   OptionalInt follower(int index) throws IOException, RotationException {
-    OptionalInt next = find(index + 1, index + 1, files.get(index));
+    ListedFile file = files.get(index);
+    requireTimesAgree(file);
+    OptionalInt next = find(index + 1, index + 1, file);
     if (next.isPresent()) {
-      ListedFile file = files.get(index);
       ListedFile later = files.get(next.getAsInt());
-      requireTimesAgree(file);
       if (later.isRotated() && FileSeries.isMuchNewer(file, later)) {
         throw contradiction(file, later);
       }

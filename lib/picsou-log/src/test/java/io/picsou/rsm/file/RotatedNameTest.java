@@ -26,6 +26,15 @@ class RotatedNameTest {
     assertThat(parser.parse(base + ".log.gz")).isEmpty();
   }
 
+  @Property(seed = "3")
+  void theLogOfAnotherReplicaIsForeign(@ForAll @IntRange(max = 99) int other) {
+    RotatedName.Parser parser = new RotatedName.Parser("worker1", "worker1*");
+
+    assertThat(parser.parse("worker1" + other).orElseThrow().isForeign()).isTrue();
+    assertThat(parser.parse("worker1" + other + ".2").orElseThrow().isForeign()).isTrue();
+    assertThat(parser.parse("worker1." + other).orElseThrow().isForeign()).isFalse();
+  }
+
   @Property(seed = "2")
   void anyNameIsIgnoredOrHasANumber(
       @ForAll @Chars({'a', '1', '0', '.', 'Z'}) @StringLength(min = 1, max = 6) String current,

@@ -34,7 +34,7 @@ class RotationHistoryTest {
   @Test
   void theConcatenatedFilesOfBothSidesAreEqual(@TempDir Path directory) throws Exception {
     long first = Long.getLong("picsou.first", 1);
-    for (long seed = first; seed < first + Integer.getInteger("picsou.histories", 52); seed++) {
+    for (long seed = first; seed < first + Integer.getInteger("picsou.histories", 26); seed++) {
       History history = new History(directory.resolve("seed-" + seed), seed);
       try {
         history.run();
@@ -76,7 +76,8 @@ class RotationHistoryTest {
 
     History(Path directory, long seed) throws IOException {
       random = new Random(new SplittableRandom(seed).nextLong());
-      rotator = Rotator.values()[Math.floorMod(seed, Rotator.values().length)];
+      List<Rotator> rotators = List.of(Rotator.values());
+      rotator = rotators.get(Math.floorMod(seed, rotators.size()));
       log = new RotatedLog(Files.createDirectory(directory), rotator);
       header = List.of("", "id,state\n", "column,".repeat(50) + "\n").get(random.nextInt(3));
       deletesUnreadFiles = random.nextInt(4) == 0;

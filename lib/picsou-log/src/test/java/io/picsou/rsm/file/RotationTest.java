@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.APPEND;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -20,11 +21,13 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -270,6 +273,110 @@ class RotationTest {
     log.append(log.path.resolveSibling(name), "other\n");
 
     assertStopsBefore(2, name + " matches file.rotated.pattern, but");
+  }
+
+  private static String numbered(int first, int last) {
+    return IntStream.rangeClosed(first, last).mapToObj(line -> line + "\n").collect(joining());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, 0", "false, 1", "true, 0", "true, 1"})
+  void aBackupWithADateIsNotRead(boolean isCompressed, int rotations) throws Exception {
+    rotateAndAppend(numbered(2, 4));
+    read();
+    log.append(numbered(5, 6));
+    byte[] bytes = Files.readAllBytes(log.path);
+    Path backup = Path.of(log.path + ".20270103" + (isCompressed ? ".gz" : ""));
+    log.touch(Files.write(backup, isCompressed ? RotatedLog.gzip(bytes) : bytes));
+    log.append(numbered(7, 8));
+    for (int rotation = 0; rotation < rotations; rotation++) {
+      log.rotate();
+    }
+    log.append(numbered(9, 10));
+    restart();
+
+    assertThat(read()).hasSize(10).endsWith("10");
+  }
+
+  @Test
+  void aBackupOfARotatedFileIsNotRead() throws Exception {
+    rotateAndAppend(numbered(2, 20), "21\n");
+    log.touch(Files.copy(log.rotated.get(1), Path.of(log.rotated.get(1) + ".20270103")));
+    restart();
+
+    assertThat(read()).hasSize(21);
+  }
+
+  @Test
+  void theLogDoesNotBeginWithABackup() throws Exception {
+    log.append(numbered(2, 20));
+    log.touch(Files.copy(log.path, Path.of(log.path + ".20270103")));
+    log.append("21\n");
+    restartAt(0, Map.of());
+
+    assertThat(read()).hasSize(21);
+  }
+
+  @Test
+  void aBackupThatIsNamedLikeTheRotatedFilesIsNotTakenForTheOriginal() throws Exception {
+    Files.move(log.path, Path.of(log.path + "-20270102"));
+    log.append(numbered(2, 20));
+    read();
+    log.touch(Files.copy(log.path, Path.of(log.path + "-20270103")));
+    log.append("21\n");
+    restart();
+
+    assertThat(read()).hasSize(21);
+  }
+
+  @Test
+  void namesThatAreUsedInACircleAreRefused() throws Exception {
+    log.append(Path.of(log.path + ".1"), "2\n");
+    log.append(Path.of(log.path + ".2"), "3\n");
+    restartAt(0, Map.of());
+
+    assertStopsBefore(1, "imply another order");
+  }
+
+  @Test
+  void aNewFileWhoseNameSortsEarlierStopsTheSource() throws Exception {
+    Files.move(log.path, Path.of(log.path + ".31122026"));
+    log.append(Path.of(log.path + ".01012027"), "2\n");
+
+    assertStopsBefore(2, "imply another order");
+  }
+
+  @Test
+  void aCounterMayContinueInTheNextPeriodWithoutACurrentFile() throws Exception {
+    Files.move(log.path, Path.of(log.path + ".2027-01-02-1"));
+    log.append(Path.of(log.path + ".2027-01-03-2"), "2\n");
+
+    assertThat(read()).containsExactly("id,state", "2");
+  }
+
+  @Test
+  void theOnlyFileThatLog4jHasLeftIsNoGap() throws Exception {
+    Files.move(log.path, log.path.resolveSibling("a-1-2.txt"));
+    log.append("2\n");
+
+    assertThat(read()).containsExactly("id,state", "2");
+  }
+
+  @Test
+  void anInodeDoesNotDecideAnOffsetOfRelease170BetweenEqualSizes() throws Exception {
+    log.append("2\n");
+    rotateAndAppend("id,state\n");
+    read();
+    Map<String, Object> old = new HashMap<>(fields);
+    log.append("4\n");
+    rotateAndAppend("id,state\n6\n", "id,state\n");
+    log.compress(0);
+    log.compress(1);
+    old.putAll(Map.of("previous_inode", inode(log.rotated.get(2)), "inode", inode(log.path)));
+    fields = old;
+    restart();
+
+    assertStopsBefore(4, "may only begin alike");
   }
 
   @Test
