@@ -185,8 +185,8 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     return gaps.sharesTarget() ? Double.NaN : taskMetrics.durable();
   }
 
-  /** Returns the remedy if a failure may be due to where Connect runs the task, or else null. */
-  String placementRemedy(RsmException failure) {
+  /** Returns the remedy if a failure is a stall that ends with its cause, or else null. */
+  String remedyWhileWaiting(RsmException failure) {
     return failure instanceof LockedLogException
         ? "The task waits for the lock. If a frozen worker holds it, kill that worker."
         : null;
@@ -212,6 +212,9 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
         && first.first() > 1
         && !first.isStart();
   }
+
+  /** Called when the task has closed its target because of a failure, and will open it again. */
+  void onClosed(RuntimeException failure) {}
 
   /** Called after each batch that the task has processed without a failure. */
   void afterBatch() throws InterruptedException {}
@@ -264,7 +267,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
       setPaused(false);
     } catch (SetBackException e) {
       LOG.warn("{}. The task does that automatically", e.getMessage());
-      closeDestination();
+      closeAfter(e);
       context.timeout(1);
     } catch (UnansweredException e) {
       LOG.debug("{}", e.getMessage());
@@ -280,7 +283,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   }
 
   private void retryOrFail(RsmException failure) {
-    String remedy = isEmbedded ? null : placementRemedy(failure);
+    String remedy = isEmbedded ? null : remedyWhileWaiting(failure);
     if (remedy != null) {
       stall(failure.getMessage() + ". " + remedy);
     } else if (failure.retriable()) {
@@ -313,11 +316,21 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
       log.remove();
     }
     try {
-      closeDestination();
+      closeAfter(failure);
     } catch (RuntimeException e) {
       LOG.debug("The failed target cannot be closed", e);
     }
     stall(reason);
+  }
+
+  private void closeAfter(RuntimeException failure) {
+    if (opened.isPresent()) {
+      try {
+        closeDestination();
+      } finally {
+        onClosed(failure);
+      }
+    }
   }
 
   /** Ends the stall of a stopped replica once its target has taken a new entry, or lacks none. */

@@ -2,16 +2,19 @@ package io.picsou.connect.sink;
 
 import io.picsou.connect.config.internal.Placement;
 import io.picsou.connect.sink.internal.apply.MisplacedCopy;
+import io.picsou.connect.sink.internal.apply.RepairGuard;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.file.FileConfig;
 import java.nio.file.FileSystemException;
+import java.nio.file.Path;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /** Appends to a log or a text file. */
 public final class FileSinkTask extends ApplierSinkTask {
   private MisplacedCopy misplaced;
+  private RepairGuard repairs;
   private boolean hasRequestedCommit;
 
   /** Called by the worker. */
@@ -25,13 +28,20 @@ public final class FileSinkTask extends ApplierSinkTask {
 
   @Override
   void prepare(AbstractConfig config, String rsm) {
-    misplaced = new MisplacedCopy(new FileConfig(config).path());
+    Path copy = new FileConfig(config).path();
+    misplaced = new MisplacedCopy(copy);
+    repairs = new RepairGuard(copy, config.getString(FileConfig.FORMAT).equals("lines"));
   }
 
   @Override
   EntryApplier open(AbstractConfig config, String rsm) {
     misplaced.check(resumesInWorker());
-    return new FileConfig(config).openApplier();
+    return repairs.open(new FileConfig(config)::openApplier);
+  }
+
+  @Override
+  void onClosed(RuntimeException failure) {
+    repairs.onClosed(failure);
   }
 
   @Override
@@ -52,10 +62,14 @@ public final class FileSinkTask extends ApplierSinkTask {
   }
 
   @Override
-  String placementRemedy(RsmException failure) {
+  String remedyWhileWaiting(RsmException failure) {
+    if (failure instanceof RepairGuard.UnfinishedException) {
+      return "The task waits until the file is complete. If the repair has ended, restart the task."
+          + " See docs/troubleshooting.md#fill-a-copy";
+    }
     return failure.retriable() && failure.getCause() instanceof FileSystemException
         ? "Its directory must exist and be writable. " + Placement.RULE
-        : super.placementRemedy(failure);
+        : super.remedyWhileWaiting(failure);
   }
 
   @Override

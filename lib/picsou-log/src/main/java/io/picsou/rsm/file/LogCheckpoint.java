@@ -30,18 +30,23 @@ record LogCheckpoint(long sequence, long offset) {
 
   /** Returns the saved checkpoint of a log if it is valid, or else {@link #START}. */
   static LogCheckpoint load(Path log, FileChannel channel) throws IOException {
-    Path file = file(log);
-    Optional<LogCheckpoint> saved;
-    try {
-      saved = parse(Files.readString(file, ISO_8859_1).strip());
-    } catch (NoSuchFileException e) {
-      return START;
-    }
+    Optional<LogCheckpoint> saved = read(log);
     if (saved.isPresent() && saved.get().isValidFor(channel)) {
       return saved.get();
     }
-    LOG.warn("{} does not fit the log; reading the log from its start", file);
+    if (Files.exists(file(log))) {
+      LOG.warn("{} does not fit the log; reading the log from its start", file(log));
+    }
     return START;
+  }
+
+  /** Returns the saved checkpoint of a log, whether or not it is valid. */
+  static Optional<LogCheckpoint> read(Path log) throws IOException {
+    try {
+      return parse(Files.readString(file(log), ISO_8859_1).strip());
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
   }
 
   /** Returns whether the log has this entry intact, ending at this offset. */

@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.internal.CopyState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -82,6 +83,14 @@ public final class LogFiles {
           ? scanner.tail()
           : new TornTail(0, channel.size(), base, "unfinished file header");
     }
+  }
+
+  /**
+   * Returns the state of a copy for the connectors, or nothing if it has no file. It changes
+   * nothing, and reads only the end of the copy.
+   */
+  public static Optional<CopyState> inspect(Path path, boolean isText) throws IOException {
+    return CopyInspector.inspect(path, isText ? FileFormat.LINES : FileFormat.RECORDS);
   }
 
   /** Returns the lowest sequence number that has not been trimmed from a log. */

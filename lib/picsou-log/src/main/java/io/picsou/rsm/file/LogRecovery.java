@@ -47,15 +47,23 @@ final class LogRecovery {
     if (synced.equals(LogCheckpoint.START)) {
       FileBytes.write(channel, LogHeader.encode(version), 0);
     }
+    long size = channel.size();
     LogScanner scanner =
         new LogScanner(path, channel, synced.offset(), Math.max(base, synced.sequence() + 1));
     rewrite(scanner, channel);
-    channel.truncate(scanner.offset());
+    // The end of a file that an operator is replacing only looks like a torn tail.
+    if (channel.size() != size) {
+      throw new IOException("another program is writing to it");
+    }
+    TornTail tail = scanner.tail();
+    if (tail != null) {
+      channel.truncate(scanner.offset());
+    }
     channel.force(true);
     channel.position(scanner.offset());
     disk.forceDirectory(path.toRealPath().getParent());
     boolean hasGaps = version == LogHeader.VERSION_WITH_GAPS;
-    return new End(scanner.nextSequence() - 1, scanner.offset(), scanner.tail(), hasGaps);
+    return new End(scanner.nextSequence() - 1, scanner.offset(), tail, hasGaps);
   }
 
   private static void rewrite(LogScanner scanner, FileChannel channel) throws IOException {

@@ -5,8 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.picsou.rsm.RsmException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
 import java.util.Random;
 import net.jqwik.api.Example;
 import net.jqwik.api.ForAll;
@@ -45,6 +48,30 @@ class FailingDiskTest {
   private long entriesOnDisk() throws IOException {
     Path copy = Files.write(directory.resolve("copy"), disk.content());
     return LogFiles.verify(copy).entries();
+  }
+
+  @Example
+  void aFileThatGrowsDuringItsRecoveryIsNotTruncated() throws IOException {
+    try (FileApplier applier = open()) {
+      applier.apply(Logs.frame(1, 5, 1));
+    }
+    Files.deleteIfExists(LogCheckpoint.file(log));
+    byte[] whole = Files.readAllBytes(log);
+    int[] size = {whole.length - 10};
+    Files.write(log, Arrays.copyOf(whole, size[0]));
+    disk.beforeChange =
+        () -> {
+          try {
+            Files.write(log, new byte[] {whole[size[0]++]}, StandardOpenOption.APPEND);
+          } catch (IOException e) {
+            throw new UncheckedIOException(e);
+          }
+        };
+
+    assertThatExceptionOfType(RsmException.class)
+        .isThrownBy(this::open)
+        .withMessageContaining("another program is writing to it");
+    assertThat(log).hasBinaryContent(Arrays.copyOf(whole, size[0]));
   }
 
   @Example

@@ -1,0 +1,81 @@
+package io.picsou.rsm.file;
+
+import static java.nio.file.StandardOpenOption.READ;
+
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.internal.CopyState;
+import io.picsou.rsm.internal.FileOffset;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.util.Optional;
+
+/** Examines the end of a copy, without its lock and without changing it. */
+final class CopyInspector {
+  private CopyInspector() {}
+
+  /** Implements {@link LogFiles#inspect}. */
+  static Optional<CopyState> inspect(Path log, FileFormat format) throws IOException {
+    boolean isSegmented = Files.isDirectory(log);
+    Long base = isSegmented ? Segments.bases(log).pollLast() : Long.valueOf(1);
+    if (base == null) {
+      return Optional.empty();
+    }
+    Path file = isSegmented ? Segments.file(log, base) : log;
+    long checkpointBytes = checkpointBytes(file, format);
+    try (FileChannel channel = FileChannel.open(file, READ)) {
+      long bytes = channel.size();
+      boolean endsWithEntry =
+          bytes == 0
+              || (format == FileFormat.LINES
+                  ? endsWithLine(channel, bytes)
+                  : endsWithRecord(file, channel, base));
+      BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
+      return Optional.of(
+          new CopyState(
+              file,
+              found.fileKey(),
+              found.size(),
+              found.lastModifiedTime(),
+              checkpointBytes,
+              endsWithEntry && found.size() == bytes));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static long checkpointBytes(Path file, FileFormat format) throws IOException {
+    Optional<Long> bytes =
+        format == FileFormat.LINES
+            ? StoredOffset.load(LogCheckpoint.file(file)).map(FileOffset::position)
+            : LogCheckpoint.read(file).map(LogCheckpoint::offset);
+    return bytes.orElse(0L);
+  }
+
+  private static boolean endsWithLine(FileChannel channel, long bytes) throws IOException {
+    ByteBuffer last = ByteBuffer.allocate(1);
+    FileBytes.read(channel, last, bytes - 1);
+    return last.get(0) == '\n';
+  }
+
+  private static boolean endsWithRecord(Path file, FileChannel channel, long base)
+      throws IOException {
+    try {
+      if (!LogHeader.isComplete(channel, file)) {
+        return false;
+      }
+      LogScanner scanner =
+          LogSearch.scannerBefore(Long.MAX_VALUE, file, channel, base, Long.MAX_VALUE);
+      while (scanner.next(LogScanner.BLOCK_BYTES) != null) {
+        // Only the end matters.
+      }
+      return scanner.tail() == null;
+    } catch (RsmException e) {
+      return false; // The file is corrupt, or has shrunk during the scan.
+    }
+  }
+}

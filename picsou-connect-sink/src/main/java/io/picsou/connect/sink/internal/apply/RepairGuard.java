@@ -1,0 +1,146 @@
+package io.picsou.connect.sink.internal.apply;
+
+import io.picsou.rsm.EntryApplier;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.SetBackException;
+import io.picsou.rsm.file.LogFiles;
+import io.picsou.rsm.internal.CopyState;
+import io.picsou.rsm.internal.LockedLogException;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.function.Supplier;
+
+/**
+ * Keeps a task that opens its copy again from changing a file that an operator is repairing.
+ *
+ * <p>A writer that opens a file truncates its torn tail and appends to it, which would damage a
+ * half-written replacement. A transfer can stall for any time, so only the file itself is evidence.
+ * If another program has changed the file, it must end with a complete entry. If the file has
+ * failed or was seen unfinished, it must also have regained its length, unless a rename has
+ * replaced it. A new task opens the copy in any state, so a restart ends the wait.
+ */
+public final class RepairGuard {
+  /** Thrown while a copy may be under repair. */
+  public static final class UnfinishedException extends RsmException {
+    private static final long serialVersionUID = 1L;
+
+    private UnfinishedException(Path file) {
+      super("Another program has changed " + file + ", and may still be writing it", true, null);
+    }
+  }
+
+  /** Why the copy is not open. */
+  private enum Cause {
+    /** It has not failed, or its last writer may have been another task. */
+    NONE,
+    /** It could not be created. */
+    MISSING,
+    /** It has failed, so a torn tail is this task's own, or that of a crash. */
+    FAILED,
+    /** Another program has changed it while it was open. */
+    CHANGED
+  }
+
+  private final Path copy;
+  private final boolean isText;
+  private final Instant started = Instant.now();
+  private Cause cause = Cause.NONE;
+
+  /** The state in which the task has left a copy that has failed or was changed. */
+  private CopyState left;
+
+  /** The size at which that file is complete again. */
+  private long completeBytes;
+
+  /** The last state of a file that may be under repair in place, or null. */
+  private CopyState suspect;
+
+  /** The error that opening the file in the state {@link #left} would repeat, or null. */
+  private RsmException corruption;
+
+  public RepairGuard(Path copy, boolean isText) {
+    this.copy = copy;
+    this.isText = isText;
+  }
+
+  /**
+   * Opens the copy, unless it may be under repair.
+   *
+   * @throws RsmException if it may be, or the opener has failed
+   */
+  public EntryApplier open(Supplier<EntryApplier> opener) {
+    CopyState found = cause == Cause.NONE ? null : inspect();
+    if (found != null) {
+      requireNoRepair(found);
+    }
+    try {
+      EntryApplier opened = opener.get();
+      cause = Cause.NONE;
+      return opened;
+    } catch (LockedLogException e) {
+      cause = Cause.NONE;
+      throw e;
+    } catch (RsmException e) {
+      onClosed(e);
+      if (cause == Cause.FAILED && !e.retriable()) {
+        corruption = e;
+        completeBytes = Math.max(completeBytes, left.bytes());
+      }
+      throw e;
+    }
+  }
+
+  /** Records the state of a copy that the task has closed because of a failure. */
+  public void onClosed(RuntimeException failure) {
+    corruption = null;
+    try {
+      left = inspect();
+    } catch (RsmException e) {
+      left = null;
+    }
+    if (left == null) {
+      cause = Cause.MISSING;
+    } else {
+      cause = failure instanceof SetBackException ? Cause.CHANGED : Cause.FAILED;
+      completeBytes = left.checkpointBytes();
+    }
+    suspect = cause == Cause.FAILED ? left : null;
+  }
+
+  private void requireNoRepair(CopyState found) {
+    if (cause == Cause.FAILED && found.isUnchangedSince(left)) {
+      if (corruption != null) {
+        throw corruption;
+      }
+    } else if (cause == Cause.MISSING) {
+      // A disk that is mounted late has an old file, whose torn tail is that of a crash.
+      if (!found.endsWithEntry() && found.modified().toInstant().isAfter(started)) {
+        throw new UnfinishedException(found.file());
+      }
+    } else if (!found.endsWithEntry() || hasShrunkInPlace(found)) {
+      suspect = found;
+      throw new UnfinishedException(found.file());
+    }
+  }
+
+  /** The names of segments sort in the order of the log. */
+  private boolean hasShrunkInPlace(CopyState found) {
+    if (suspect == null) {
+      return false;
+    }
+    int order = found.file().compareTo(left.file());
+    boolean isSameFile = Objects.equals(found.fileKey(), suspect.fileKey());
+    return order < 0 || (order == 0 && isSameFile && found.bytes() < completeBytes);
+  }
+
+  /** Returns null if the copy has no file. */
+  private CopyState inspect() {
+    try {
+      return LogFiles.inspect(copy, isText).orElse(null);
+    } catch (IOException e) {
+      throw new RsmException("cannot read " + copy + ": " + e, true, e);
+    }
+  }
+}
