@@ -19,6 +19,8 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What one receiver delivers and reports if the logs of its three senders differ. */
 @Timeout(120)
@@ -39,11 +41,15 @@ class DifferingLogsIT {
   }
 
   private void startReceiver(long r) {
+    startReceiver(r, Loopback.WAIT);
+  }
+
+  private void startReceiver(long r, Duration connectTimeout) {
     Link plain = Loopback.link("differing", 3, 1);
     Cluster sending =
         new Cluster(plain.sending().id(), 0, plain.sending().replicas(), new Thresholds(1, r));
     link = new Link(plain.id(), sending, plain.receiving());
-    receiver = ReceiverEndpoint.open(link, 0, Loopback.options(), 0);
+    receiver = ReceiverEndpoint.open(link, 0, Loopback.options(connectTimeout), 0);
   }
 
   private static Frame frame(List<String> log) {
@@ -138,6 +144,24 @@ class DifferingLogsIT {
   }
 
   @Test
+  void twoSendersThatHaveLostOneLineEachDoNotOutvoteTheThird() throws Exception {
+    startReceiver(1);
+    for (int sender = 1; sender < 3; sender++) {
+      List<String> shifted = new ArrayList<>(LOG);
+      shifted.remove(1_000 * sender);
+      send(open(sender), shifted);
+    }
+    send(open(0), LOG);
+
+    awaitDifference(0, "has stopped at entry 2001", "without sender 1");
+    awaitDelivered(LOG.subList(0, 2_000));
+
+    senders.get(1).close();
+    send(open(2), LOG);
+    awaitDelivered(LOG);
+  }
+
+  @Test
   void aDisputeEndsWhenTheWrongLogIsRepaired() throws Exception {
     startReceiver(1);
     SenderEndpoint wrong = open(1);
@@ -180,12 +204,47 @@ class DifferingLogsIT {
     awaitDelivered(LOG);
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 500})
+  void withoutAVoteTheMajorityChoosesTheLogAlthoughAnotherSenderIsFirst(int line) throws Exception {
+    startReceiver(0);
+    SenderEndpoint first = open(1);
+    send(first, changed(line));
+    Loopback.awaitConnected(first, 1);
+    send(open(0), LOG);
+    send(open(2), LOG);
+
+    awaitDelivered(LOG);
+    awaitDifference(1, "is refused");
+    assertThat(receiver.fingerprint()).isEqualTo(fingerprint(LOG));
+  }
+
+  @Test
+  void withoutAVoteTwoSendersThatDifferWaitUntilOneIsStopped() throws Exception {
+    startReceiver(0, Duration.ofSeconds(1));
+    SenderEndpoint other = open(1);
+    SenderEndpoint right = open(0);
+    Loopback.awaitConnected(other, 1);
+    Loopback.awaitConnected(right, 1);
+    send(other, changed(10));
+    send(right, LOG);
+
+    awaitDifference(0, "has stopped", "sender 0 and sender 1", "within the first 16 entries");
+    assertThat(delivered()).isEmpty();
+
+    other.close();
+    awaitDelivered(LOG);
+    assertThat(receiver.fingerprint()).isEqualTo(fingerprint(LOG));
+    Loopback.await().until(() -> metrics(0).get("DifferingEntry").equals(0L));
+  }
+
   @Test
   void aSenderOfAnotherLogIsRefusedEvenIfItIsAlreadyConnected() throws Exception {
     startReceiver(0);
     SenderEndpoint other = open(1);
     Loopback.awaitConnected(other, 1);
     send(open(0), LOG.subList(0, 100));
+    send(open(2), LOG.subList(0, 100));
     awaitDelivered(LOG.subList(0, 100));
 
     send(other, changed(10));

@@ -117,13 +117,19 @@ final class ReceiverVouching {
    * vouchers are dropped, because they may be forged.
    */
   void reset(Link link) {
+    boolean keepsTally = tally != null && link.equals(this.link);
     this.link = link;
     long held = store.held();
     if (store.highest() > held && tally != null) {
       store.drop(held + 1, store.highest());
     }
-    tally =
-        needsVouching() ? new VouchTally(link, store, held, this::onForged, this::onDissent) : null;
+    if (!needsVouching()) {
+      tally = null;
+    } else if (keepsTally) {
+      tally.startOver(held);
+    } else {
+      tally = new VouchTally(link, store, held, this::onForged, this::onDissent);
+    }
     store.setVouchedUpTo(tally == null ? Long.MAX_VALUE : held);
     forgers = new BitSet();
     suspects.clear();
@@ -160,7 +166,8 @@ final class ReceiverVouching {
     if (mayBeSettled || needsVouching() != (tally != null)) {
       reset(link);
       output.onStoreChanged();
-    } else if (tally != null) {
+    }
+    if (tally != null) {
       // Its unverified entries and digests may come from the log that it had before.
       store.forgetOrigin(peer);
       tally.onReconnected(peer.replica());

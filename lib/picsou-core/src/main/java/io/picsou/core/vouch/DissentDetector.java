@@ -41,9 +41,11 @@ final class DissentDetector {
 
   private final VouchTally.DissentListener listener;
 
+  private final OutvotedSenders outvoted;
   private Dispute replacement;
 
-  DissentDetector(Cluster senders, VouchTally.DissentListener listener) {
+  DissentDetector(Cluster senders, OutvotedSenders outvoted, VouchTally.DissentListener listener) {
+    this.outvoted = outvoted;
     this.senders = senders;
     this.confirmed = new Message.Run[senders.size()];
     this.listener = listener;
@@ -56,6 +58,12 @@ final class DissentDetector {
     }
   }
 
+  /** Forgets a digest that is no longer agreed. */
+  void onRevoked(Message.Run run) {
+    agreed.remove(new Range(run));
+    outvoted.onRevoked(run);
+  }
+
   /** Compares a sender's digest with the agreed one for the same entries, if there is one. */
   void check(int sender, Message.Run vouched) {
     Agreed expected = agreed.get(new Range(vouched));
@@ -64,8 +72,10 @@ final class DissentDetector {
     }
     if (Arrays.equals(expected.run().digest(), vouched.digest())) {
       confirmed[sender] = expected.run();
+      outvoted.onConfirmed(sender, expected.run());
       return;
     }
+    outvoted.onContradicted(sender, expected.run());
     Message.Run prefix = confirmed[sender];
     boolean isNarrowed =
         prefix != null && prefix.first() == vouched.first() && prefix.last() < vouched.last();
@@ -75,7 +85,7 @@ final class DissentDetector {
     IntPredicate agrees = id -> Arrays.equals(expected.others()[id], vouched.digest());
     if (replacement == null && senders.stakeOf(agrees) >= senders.honestStake()) {
       List<Integer> ids = IntStream.range(0, senders.size()).filter(agrees).boxed().toList();
-      replacement = new Dispute(sequence, ids, /* isReplacement= */ true);
+      replacement = new Dispute(sequence, ids, List.of(), Dispute.Kind.REPLACEMENT);
     }
   }
 

@@ -56,7 +56,7 @@ public final class LogFingerprint {
   }
 
   /** Returns the number of entries that the checksum with this index covers. */
-  private static long entriesAt(int index) {
+  static long entriesAt(int index) {
     return 1L << (2 * index);
   }
 
@@ -106,7 +106,11 @@ public final class LogFingerprint {
 
   /** Says where two fingerprints differ, as the end of a sentence such as "The logs differ". */
   public String describeDifference(LogFingerprint other) {
-    long entries = differsWithin(other);
+    return describeDifference(differsWithin(other));
+  }
+
+  /** Says the same for a result of {@link #differsWithin}. */
+  public static String describeDifference(long entries) {
     return entries == 1 ? "in entry 1" : "within the first " + entries + " entries";
   }
 

@@ -8,6 +8,7 @@ import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
 import io.picsou.core.protocol.internal.Dispute;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.BitSet;
@@ -22,8 +23,8 @@ import java.util.TreeMap;
  *
  * <p>A digest is agreed once senders with a stake of r + 1, or peers with a stake of r + 1, have
  * sent it. Entries are hashed only against agreed digests, so a Byzantine replica cannot cause any
- * hashing on its own. A run that differs from an agreed digest contains a forged entry. Not
- * thread-safe.
+ * hashing on its own. A run that differs from an agreed digest contains a forged entry. The votes
+ * of {@link OutvotedSenders} do not count. Not thread-safe.
  */
 public final class VouchTally {
   /**
@@ -65,8 +66,8 @@ public final class VouchTally {
     /** The claims about entries that are not verified yet. */
     final List<Claim> claims = new ArrayList<>(1);
 
-    /** The agreed digests, keyed by their last entry. */
-    final TreeMap<Long, Message.Run> agreed = new TreeMap<>();
+    /** The agreed digests with the votes that have decided them, keyed by their last entry. */
+    final TreeMap<Long, Claim> agreed = new TreeMap<>();
 
     /** The digest of the verified prefix of this run, or null if there is none. */
     RunDigest verified;
@@ -90,8 +91,12 @@ public final class VouchTally {
   private final Cluster receiving;
   private final EntryStore store;
   private final ForgeryListener listener;
+  private final OutvotedSenders outvoted;
   private final DissentDetector dissent;
   private final TreeMap<Long, Run> runs = new TreeMap<>();
+
+  /** The runs whose agreed digests have changed. They are verified when the votes are counted. */
+  private final ArrayDeque<Run> unchecked = new ArrayDeque<>();
 
   /** The number of pending claims of each replica: first the senders, then the receivers. */
   private final int[] claims;
@@ -115,7 +120,8 @@ public final class VouchTally {
     this.senders = sending.size();
     this.store = store;
     this.listener = listener;
-    this.dissent = new DissentDetector(sending, dissenters);
+    this.outvoted = new OutvotedSenders(sending);
+    this.dissent = new DissentDetector(sending, outvoted, dissenters);
     this.claims = new int[senders + receiving.size()];
     this.highestClaims = new long[claims.length];
     this.upTo = upTo;
@@ -140,6 +146,7 @@ public final class VouchTally {
     for (Message.Run vouched : vouch.runs()) {
       if (voter < senders) {
         dissent.check(voter, vouched);
+        recount();
       }
       boolean possible = vouched.last() - vouched.first() < VouchBuilder.MAX_RUN_ENTRIES;
       int limit = vouched.last() < highestClaims[voter] ? 2 * MAX_CLAIMS : MAX_CLAIMS;
@@ -175,13 +182,75 @@ public final class VouchTally {
     claim.voters.set(voter);
     claim.currentSenders.set(voter, voter < senders);
     claims[voter]++;
-    if (isEnough(claim.voters)) {
-      run.agreed.put(vouched.last(), vouched);
-      dissent.onAgreed(vouched);
-      for (Claim each : run.claims(vouched.last())) {
-        each.currentSenders.stream().forEach(id -> dissent.check(id, each.vouched));
+    if (isEnough(claim)) {
+      agree(run, claim);
+      recount();
+    }
+  }
+
+  private void agree(Run run, Claim claim) {
+    run.agreed.put(claim.vouched.last(), claim);
+    unchecked.add(run);
+    dissent.onAgreed(claim.vouched);
+    for (Claim each : run.claims(claim.vouched.last())) {
+      for (int id : each.voters.stream().filter(voter -> voter < senders).toArray()) {
+        if (each.currentSenders.get(id)) {
+          dissent.check(id, each.vouched);
+        } else if (!each.equals(claim)) {
+          // That is no evidence against its present log, but nothing shows a repair either.
+          outvoted.onContradicted(id, claim.vouched);
+        }
       }
+    }
+  }
+
+  /**
+   * Counts the votes for undelivered entries again if a sender has lost or regained its vote. Votes
+   * arrive in any order, so a later run may have been agreed before an earlier one has outvoted one
+   * of its vouchers. Entries are verified only afterwards.
+   */
+  private void recount() {
+    for (int sender = outvoted.pollChanged(); sender >= 0; sender = outvoted.pollChanged()) {
+      for (Run run : runs.values()) {
+        withdrawStaleVotes(sender, run);
+        revoke(run);
+        for (Claim claim : List.copyOf(run.claims)) {
+          long last = claim.vouched.last();
+          if (last > upTo && !run.agreed.containsKey(last) && isEnough(claim)) {
+            agree(run, claim);
+          }
+        }
+      }
+    }
+    for (Run run = unchecked.poll(); run != null; run = unchecked.poll()) {
       check(run);
+    }
+  }
+
+  /** A sender that regains its vote must not revive the votes of its unrepaired log. */
+  private void withdrawStaleVotes(int sender, Run run) {
+    for (Claim claim : List.copyOf(run.claims)) {
+      if (claim.voters.get(sender) && !claim.currentSenders.get(sender)) {
+        withdraw(sender, claim, run);
+      }
+    }
+  }
+
+  /** Turns the agreed digests that now lack votes into claims again. */
+  private void revoke(Run run) {
+    for (Claim claim : List.copyOf(run.agreed.tailMap(upTo, false).values())) {
+      if (!isEnough(claim)) {
+        run.agreed.remove(claim.vouched.last());
+        dissent.onRevoked(claim.vouched);
+        if (run.verifiedUpTo() >= claim.vouched.last()) {
+          run.verified = null;
+          unchecked.add(run);
+        }
+        if (!claim.voters.isEmpty() && !run.claims.contains(claim)) {
+          run.claims.add(claim);
+          claim.voters.stream().forEach(voter -> claims[voter]++);
+        }
+      }
     }
   }
 
@@ -198,11 +267,31 @@ public final class VouchTally {
   public void onReconnected(int sender) {
     for (Run run : runs.values()) {
       run.claims.forEach(each -> each.currentSenders.clear(sender));
+      run.agreed.values().forEach(each -> each.currentSenders.clear(sender));
     }
+    outvoted.onReconnected(sender);
   }
 
-  private boolean isEnough(BitSet voters) {
-    return sending.stakeOf(voters::get) >= requiredSenderStake()
+  /**
+   * Forgets all votes for unverified entries, but not which senders were outvoted.
+   *
+   * @param verified entries up to this one need no vouchers
+   */
+  public void startOver(long verified) {
+    for (Run run : runs.values()) {
+      run.agreed.tailMap(verified, false).values().forEach(each -> dissent.onRevoked(each.vouched));
+    }
+    runs.clear();
+    Arrays.fill(claims, 0);
+    Arrays.fill(highestClaims, 0);
+    upTo = verified;
+  }
+
+  private boolean isEnough(Claim claim) {
+    BitSet voters = claim.voters;
+    long last = claim.vouched.last();
+    return sending.stakeOf(id -> voters.get(id) && outvoted.counts(id, last))
+            >= requiredSenderStake()
         || receiving.stakeOf(id -> voters.get(senders + id)) >= requiredPeerStake();
   }
 
@@ -227,7 +316,10 @@ public final class VouchTally {
     return dissent.replacement();
   }
 
-  /** Returns the senders that contradict each other about the next entry alone, or null. */
+  /**
+   * Returns the senders that contradict each other about the next entry alone, or that would decide
+   * it if one of them had not been outvoted. Otherwise it returns null.
+   */
   public Dispute dispute() {
     long next = upTo + 1;
     Run run = runs.get(next);
@@ -239,12 +331,11 @@ public final class VouchTally {
             .map(Claim::currentSenders)
             .filter(voters -> !voters.isEmpty())
             .toList();
-    return camps.size() < 2
+    List<Integer> ids = camps.stream().flatMapToInt(BitSet::stream).sorted().boxed().toList();
+    List<Integer> ignored = ids.stream().filter(id -> !outvoted.counts(id, next)).toList();
+    return camps.size() < 2 && sending.stakeOf(ids::contains) < requiredSenderStake()
         ? null
-        : new Dispute(
-            next,
-            camps.stream().flatMapToInt(BitSet::stream).sorted().boxed().toList(),
-            /* isReplacement= */ false);
+        : new Dispute(next, ids, ignored, Dispute.Kind.ENTRY);
   }
 
   /** Returns whether the stored entry matches an agreed digest. */
@@ -290,7 +381,9 @@ public final class VouchTally {
         break;
       }
       if (!Arrays.equals(digest.value(), next.digest())) {
-        listener.onForged(Math.max(run.verifiedUpTo(), upTo) + 1, next.last());
+        if (next.last() > upTo) {
+          listener.onForged(Math.max(run.verifiedUpTo(), upTo) + 1, next.last());
+        }
         break;
       }
       run.verified = digest;
@@ -305,9 +398,9 @@ public final class VouchTally {
    * Returns the next agreed digest of a run if all its entries have arrived, and otherwise null.
    */
   private Message.Run nextCompletePart(Run run) {
-    Map.Entry<Long, Message.Run> next = run.agreed.higherEntry(run.verifiedUpTo());
+    Map.Entry<Long, Claim> next = run.agreed.higherEntry(run.verifiedUpTo());
     boolean here = next != null && store.nextMissing(run.verifiedUpTo() + 1) > next.getKey();
-    return here ? next.getValue() : null;
+    return here ? next.getValue().vouched : null;
   }
 
   /**

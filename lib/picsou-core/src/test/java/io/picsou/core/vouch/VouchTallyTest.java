@@ -103,7 +103,8 @@ class VouchTallyTest {
     vouches(Peer.sender(2), 1, 1, 0);
     assertThat(tally.dispute()).isNull();
     vouches(Peer.sender(1), 1, 1, 1);
-    assertThat(tally.dispute()).isEqualTo(new Dispute(1, List.of(1, 2), false));
+    assertThat(tally.dispute())
+        .isEqualTo(new Dispute(1, List.of(1, 2), List.of(), Dispute.Kind.ENTRY));
     assertThat(dissent).isEmpty();
 
     vouches(Peer.sender(0), 1, 1, 0);
@@ -120,7 +121,8 @@ class VouchTallyTest {
     assertThat(tally.replacement()).isNull();
 
     vouches(Peer.sender(3), 1, 256, 1);
-    assertThat(tally.replacement()).isEqualTo(new Dispute(1, List.of(0, 3), true));
+    assertThat(tally.replacement())
+        .isEqualTo(new Dispute(1, List.of(0, 3), List.of(), Dispute.Kind.REPLACEMENT));
   }
 
   @Test

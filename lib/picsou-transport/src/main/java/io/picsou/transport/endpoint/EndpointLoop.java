@@ -222,8 +222,8 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
    */
   Dispute dispute() {
     Dispute found = core instanceof PicsouReceiver receiver ? receiver.dispute() : null;
-    return found != null && found.isReplacement() && network.fingerprint().length() == 0
-        ? null
+    return found == null || (found.isReplacement() && network.fingerprint().length() == 0)
+        ? network.tie()
         : found;
   }
 

@@ -3,11 +3,24 @@ package io.picsou.core.protocol.internal;
 import java.util.List;
 
 /**
- * A difference between logs that a vote cannot settle. It is no evidence against any one sender.
+ * A difference between logs that no majority settles. It is no evidence against any one sender.
  *
- * @param sequence the entry at or shortly after which the logs differ
+ * @param sequence the entry near which the logs differ
  * @param senders their IDs, in ascending order
- * @param isReplacement if true, the senders agree with each other, but contradict a digest that was
- *     agreed before. If false, they contradict each other, and too few agree to outvote the rest
+ * @param outvoted those among them whose votes do not count, because they have differed before
  */
-public record Dispute(long sequence, List<Integer> senders, boolean isReplacement) {}
+public record Dispute(long sequence, List<Integer> senders, List<Integer> outvoted, Kind kind) {
+  /** What the senders disagree on. */
+  public enum Kind {
+    /** Too few of them agree on the next entry. */
+    ENTRY,
+    /** Their fingerprints differ within the entries up to the given one. */
+    FINGERPRINT,
+    /** They agree with each other, but contradict a digest that was agreed before. */
+    REPLACEMENT
+  }
+
+  public boolean isReplacement() {
+    return kind == Kind.REPLACEMENT;
+  }
+}

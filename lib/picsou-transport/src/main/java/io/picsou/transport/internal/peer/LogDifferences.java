@@ -1,14 +1,18 @@
 package io.picsou.transport.internal.peer;
 
+import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.internal.Dispute;
+import io.picsou.core.vouch.LogFingerprint;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntPredicate;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,11 +69,26 @@ public final class LogDifferences {
   }
 
   private String describe(Evidence evidence) {
-    if (link.sending().thresholds().r() > 0) {
-      return ("The log of %s of link %s differs from the other senders' logs near entry %d (%s). It"
-              + " is outvoted, so the copies are correct, but the link may stop if another sender"
-              + " fails. %s")
-          .formatted(evidence.peer(), link.id(), evidence.sequence(), evidence.rule(), REPAIR);
+    Cluster senders = link.sending();
+    if (senders.thresholds().r() > 0) {
+      IntPredicate differs =
+          id -> Peer.sender(id).equals(evidence.peer()) || findings.containsKey(Peer.sender(id));
+      String consequence =
+          senders.stakeOf(differs) <= senders.thresholds().r()
+              ? "It is outvoted, so the copies follow the other logs, and the link may stop if"
+                  + " another sender fails"
+              : ("The logs of %s have now differed, which is more than the vote tolerates. The copies"
+                      + " may be wrong, and any of these logs may be the right one")
+                  .formatted(
+                      names(IntStream.range(0, senders.size()).filter(differs).boxed().toList()));
+      return "The log of %s of link %s differs from the other senders' logs near entry %d (%s). %s. %s"
+          .formatted(
+              evidence.peer(),
+              link.id(),
+              evidence.sequence(),
+              evidence.rule(),
+              consequence,
+              REPAIR);
     }
     return ("The senders' logs of link %s differ: %s has sent another entry %d than the one that"
             + " arrived first (%s). The link does not vote, so the copies may be wrong. %s")
@@ -119,21 +138,43 @@ public final class LogDifferences {
       findings.clear(); // Nobody was outvoted.
     }
     List<Peer> senders = dispute.senders().stream().map(Peer::sender).toList();
-    String names = senders.stream().map(Peer::toString).collect(Collectors.joining(" and "));
-    String text =
-        dispute.isReplacement()
-            ? ("Link %s has stopped, because %s now have another log than the one that was delivered. It"
-                    + " differs near entry %d, as it does if it was restored from a backup. See"
-                    + " docs/troubleshooting.md#another-log")
-                .formatted(link.id(), names, dispute.sequence())
-            : ("Link %s has stopped at entry %d, because the logs of %s differ there, and too few senders"
-                    + " agree to outvote the others. Start any sender that is down. %s")
-                .formatted(link.id(), dispute.sequence(), names, REPAIR);
+    String text = describe(dispute);
     Finding finding = new Finding(dispute.sequence(), text);
     if (!disputed.containsValue(finding)) {
       LOG.warn("{}", text);
       disputed = senders.stream().collect(Collectors.toMap(peer -> peer, peer -> finding));
     }
+  }
+
+  private String describe(Dispute dispute) {
+    String names = names(dispute.senders());
+    if (dispute.isReplacement()) {
+      return ("Link %s has stopped, because %s now have another log than the one that was delivered. It"
+              + " differs near entry %d, as it does if it was restored from a backup. See"
+              + " docs/troubleshooting.md#another-log")
+          .formatted(link.id(), names, dispute.sequence());
+    }
+    if (dispute.kind() == Dispute.Kind.FINGERPRINT) {
+      return ("Link %s has stopped receiving from %s, because their logs differ %s, and neither has a"
+              + " majority. Start any sender that is down, or stop the one with the wrong log. %s")
+          .formatted(
+              link.id(), names, LogFingerprint.describeDifference(dispute.sequence()), REPAIR);
+    }
+    if (dispute.outvoted().isEmpty()) {
+      return ("Link %s has stopped at entry %d, because the logs of %s differ there, and too few senders"
+              + " agree to outvote the others. Start any sender that is down. %s")
+          .formatted(link.id(), dispute.sequence(), names, REPAIR);
+    }
+    return ("Link %s has stopped at entry %d, because too few senders agree on it without %s, whose"
+            + " log has differed before. The majority may be wrong, so do not restart the receivers"
+            + " before that log is repaired. Start any sender that is down. %s")
+        .formatted(link.id(), dispute.sequence(), names(dispute.outvoted()), REPAIR);
+  }
+
+  private static String names(List<Integer> senders) {
+    return senders.stream()
+        .map(id -> Peer.sender(id).toString())
+        .collect(Collectors.joining(" and "));
   }
 
   /**

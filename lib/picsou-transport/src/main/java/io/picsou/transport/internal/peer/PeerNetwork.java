@@ -13,6 +13,7 @@ import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
+import io.picsou.core.protocol.internal.Dispute;
 import io.picsou.core.protocol.internal.MultipathSender;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.core.vouch.FingerprintTally;
@@ -57,6 +58,9 @@ public final class PeerNetwork {
   /** The minimum time between two reports that a sender's entries are arriving. */
   static final long ARRIVING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
 
+  /** For how many connect timeouts a minority of senders waits for the others' fingerprints. */
+  private static final int MAJORITY_TIMEOUTS = 3;
+
   /** Receives the messages and events of all peers. */
   public interface Listener {
     void handle(Envelope envelope, long nowNanos);
@@ -98,6 +102,10 @@ public final class PeerNetwork {
 
   private final List<Dialer> dialers = new ArrayList<>();
   private final ArrayDeque<DeferredBatch> deferred = new ArrayDeque<>();
+
+  /** The batches of senders that wait for a decision about their fingerprints. */
+  private final Map<PeerSession, List<PeerSession.Inbound>> undecided = new LinkedHashMap<>();
+
   private final ProofVerifier proofs;
   private final LinkCompression compression;
   private final FingerprintTally fingerprints;
@@ -106,6 +114,9 @@ public final class PeerNetwork {
 
   /** The fingerprint of the log that this endpoint sends or delivers. */
   private volatile LogFingerprint fingerprint = LogFingerprint.UNKNOWN;
+
+  /** The adopted fingerprint with which the connected senders were last compared. */
+  private LogFingerprint followed = LogFingerprint.UNKNOWN;
 
   /**
    * The end of the grace period after the start, during which messages are queued for peers that
@@ -134,13 +145,15 @@ public final class PeerNetwork {
   private record DeferredBatch(PeerSession session, PeerSession.Inbound batch) {}
 
   public PeerNetwork(EndpointIdentity identity, Driver driver, Listener listener, long nowNanos) {
-    this.graceEndNanos = nowNanos + identity.options().connection().connectTimeout().toNanos();
+    long connectTimeoutNanos = identity.options().connection().connectTimeout().toNanos();
+    this.graceEndNanos = nowNanos + connectTimeoutNanos;
     this.reportDeferredNanos = nowNanos;
     this.identity = identity;
     this.validator = new HandshakeValidator(identity);
     this.proofs = proofs(identity);
     this.compression = new LinkCompression(identity, nowNanos);
-    this.fingerprints = new FingerprintTally(identity.link());
+    this.fingerprints =
+        new FingerprintTally(identity.link(), MAJORITY_TIMEOUTS * connectTimeoutNanos);
     this.differences = new LogDifferences(identity.link());
     this.driver = driver;
     this.listener = listener;
@@ -244,6 +257,9 @@ public final class PeerNetwork {
     boolean wasConnected = remote.session() != null;
     remote.disconnected(reason, misconfigured, nowNanos);
     if (wasConnected) {
+      if (remote.peer().side() == Side.SENDING) {
+        fingerprints.onDisconnected(remote.peer().replica(), nowNanos);
+      }
       propagateStripeVersion(remote, nowNanos);
       listener.disconnected(remote.peer(), nowNanos);
     }
@@ -263,18 +279,34 @@ public final class PeerNetwork {
   }
 
   /** Returns the status with which to refuse a valid hello because of its log, or null. */
-  Status admit(Wire.Hello hello) {
-    return admit(HandshakeValidator.peer(hello), FingerprintField.read(hello));
+  Status admit(Wire.Hello hello, long nowNanos) {
+    return admit(HandshakeValidator.peer(hello), FingerprintField.read(hello), nowNanos);
   }
 
-  private Status admit(Peer peer, LogFingerprint theirs) {
+  private Status admit(Peer peer, LogFingerprint theirs, long nowNanos) {
     if (identity.self().side() == Side.SENDING) {
       return null;
     }
-    if (fingerprints.admit(peer, theirs)) {
+    if (fingerprints.admit(peer, theirs, nowNanos)) {
       announce(fingerprints.adopted());
       return null;
     }
+    return refuse(peer, theirs);
+  }
+
+  /** Returns the status with which to end a connection at this batch, or null. */
+  private Status refusal(Peer peer, PeerSession.Inbound batch, long nowNanos) {
+    Status refusal = admit(peer, batch.fingerprint(), nowNanos);
+    return refusal == null && isRejected(peer)
+        ? refuse(peer, fingerprints.announcedBy(peer))
+        : refusal;
+  }
+
+  private boolean isRejected(Peer peer) {
+    return peer.side() == Side.SENDING && fingerprints.isRejected(peer.replica());
+  }
+
+  private Status refuse(Peer peer, LogFingerprint theirs) {
     return Status.FAILED_PRECONDITION.withDescription(
         differences.onRefused(
             peer, fingerprint.differsWithin(theirs), fingerprint.describeDifference(theirs)));
@@ -293,6 +325,11 @@ public final class PeerNetwork {
   /** Any thread may call this. */
   public LogFingerprint fingerprint() {
     return fingerprint;
+  }
+
+  /** Returns the senders that wait because their fingerprints contradict each other, or null. */
+  public Dispute tie() {
+    return fingerprints.tie();
   }
 
   public LogDifferences differences() {
@@ -340,7 +377,7 @@ public final class PeerNetwork {
    */
   void received(PeerSession from, PeerSession.Inbound batch, long nowNanos) {
     RemotePeer remote = currentPeerOf(from);
-    Status refusal = remote == null ? null : admit(remote.peer(), batch.fingerprint());
+    Status refusal = remote == null ? null : refusal(remote.peer(), batch, nowNanos);
     if (refusal != null) {
       from.abort(refusal, nowNanos);
     } else if (remote != null) {
@@ -352,12 +389,52 @@ public final class PeerNetwork {
         remote.onStripeVersion(batch.stripeVersion());
         propagateStripeVersion(remote, nowNanos);
       }
-      if (from.peer().side() == Side.SENDING && (!deferred.isEmpty() || congested(nowNanos))) {
-        deferred.add(new DeferredBatch(from, batch));
+      if (from.peer().side() == Side.SENDING) {
+        onSenderBatch(from, batch, nowNanos);
         return;
       }
     }
     process(from, batch, nowNanos);
+  }
+
+  private void onSenderBatch(PeerSession from, PeerSession.Inbound batch, long nowNanos) {
+    int sender = from.peer().replica();
+    if (batch.hasEntries()) {
+      fingerprints.onEntries(sender);
+    }
+    if (undecided.containsKey(from) || fingerprints.mustWait(sender)) {
+      undecided.computeIfAbsent(from, session -> new ArrayList<>()).add(batch);
+    } else {
+      processOrDefer(from, batch, nowNanos);
+    }
+  }
+
+  private void processOrDefer(PeerSession from, PeerSession.Inbound batch, long nowNanos) {
+    if (!deferred.isEmpty() || congested(nowNanos)) {
+      deferred.add(new DeferredBatch(from, batch));
+    } else {
+      process(from, batch, nowNanos);
+    }
+  }
+
+  /** Disconnects the senders of other logs, and handles the batches that have waited for that. */
+  private void followFingerprints(long nowNanos) {
+    fingerprints.tick(nowNanos);
+    if (!fingerprints.adopted().equals(followed)) {
+      followed = fingerprints.adopted();
+      announce(followed);
+      for (RemotePeer remote : remotes.values()) {
+        if (remote.session() != null && isRejected(remote.peer())) {
+          Status refusal = refuse(remote.peer(), fingerprints.announcedBy(remote.peer()));
+          remote.session().abort(refusal, nowNanos);
+        }
+      }
+    }
+    for (PeerSession session : List.copyOf(undecided.keySet())) {
+      if (currentPeerOf(session) == null || !fingerprints.mustWait(session.peer().replica())) {
+        undecided.remove(session).forEach(batch -> processOrDefer(session, batch, nowNanos));
+      }
+    }
   }
 
   /** Returns a monitor that reports the partly received batches of a session. */
@@ -499,8 +576,9 @@ public final class PeerNetwork {
                     + " name or port");
   }
 
-  /** Runs the timers for dialing, handshakes, deferred batches and the grace period. */
+  /** Runs the timers for dialing, handshakes, waiting batches and the grace period. */
   public void run(long nowNanos) {
+    followFingerprints(nowNanos);
     if (!deferred.isEmpty() && nowNanos - reportDeferredNanos >= 0) {
       reportDeferredNanos = nowNanos + ARRIVING_NANOS;
       for (DeferredBatch each : deferred) {
@@ -560,6 +638,7 @@ public final class PeerNetwork {
   /** Returns the nanoseconds until the next timer is due. */
   public long idleNanos(long nowNanos) {
     long idle = inGracePeriod ? until(graceEndNanos, nowNanos) : Long.MAX_VALUE;
+    idle = Math.min(idle, until(fingerprints.deadlineNanos(), nowNanos));
     if (!deferred.isEmpty()) {
       idle = Math.min(idle, until(reportDeferredNanos, nowNanos));
     }

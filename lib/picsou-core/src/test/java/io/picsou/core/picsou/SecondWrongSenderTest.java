@@ -1,0 +1,204 @@
+package io.picsou.core.picsou;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.picsou.core.cluster.Link;
+import io.picsou.core.cluster.Thresholds;
+import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.Frame;
+import io.picsou.core.protocol.Envelope;
+import io.picsou.core.protocol.Epochs;
+import io.picsou.core.protocol.LinkOptions;
+import io.picsou.core.protocol.Message;
+import io.picsou.core.protocol.Peer;
+import io.picsou.core.protocol.Side;
+import io.picsou.core.protocol.internal.Dispute;
+import io.picsou.core.vouch.VouchBuilder;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Two of three senders lose one line each. From the second loss on, they agree with each other,
+ * because both are one line ahead of the only correct log.
+ */
+class SecondWrongSenderTest {
+  private static final int ENTRIES = 3_000;
+  private static final List<String> LOG =
+      IntStream.rangeClosed(1, ENTRIES + 1).mapToObj(k -> "order " + k).toList();
+
+  private final Link link =
+      new Link("link", Fixtures.cluster("A", 3, new Thresholds(1, 1)), Fixtures.cluster("B", 1));
+  private final PicsouReceiver receiver = new PicsouReceiver(link, 0, LinkOptions.defaults(), 0);
+  private final List<List<String>> logs =
+      new ArrayList<>(List.of(LOG, without(1_001), without(2_001)));
+  private final List<VouchBuilder> vouchers =
+      new ArrayList<>(IntStream.range(0, 3).mapToObj(this::voucher).toList());
+
+  /** How many entries each sender has read, or -1 while it is down. */
+  private final int[] read = new int[3];
+
+  private final List<String> delivered = new ArrayList<>();
+  private long nowNanos;
+
+  static IntStream seeds() {
+    return IntStream.range(0, 50);
+  }
+
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void nothingIsDeliveredOnTheirWordInAnyOrderOfArrival(int seed) {
+    SplittableRandom random = new SplittableRandom(seed);
+    int[] step = random.ints(3, 20, 1 + ENTRIES / (1 + seed % 5)).toArray();
+    while (IntStream.of(read).anyMatch(each -> each < ENTRIES)) {
+      int sender = random.nextInt(3);
+      read(sender, Math.min(ENTRIES, read[sender] + random.nextInt(step[sender])));
+      if (random.nextInt(4) == 0) {
+        answerRequests();
+      }
+      if (random.nextInt(20) == 0) {
+        receiver.greeted(Peer.sender(sender), /* vouches= */ true);
+      }
+    }
+    settle();
+
+    assertThat(delivered).isEqualTo(LOG.subList(0, 2_000));
+    assertThat(receiver.dispute())
+        .isEqualTo(new Dispute(2_001, List.of(0, 1, 2), List.of(1), Dispute.Kind.ENTRY));
+  }
+
+  @Test
+  void aRestartWithoutARepairChangesNothing() {
+    readAll(ENTRIES);
+
+    for (int sender = 0; sender < 3; sender++) {
+      restart(sender, logs.get(sender));
+      readAll(ENTRIES);
+    }
+
+    assertThat(delivered).isEqualTo(LOG.subList(0, 2_000));
+  }
+
+  @Test
+  void theRepairOfEitherLogEndsTheDispute() {
+    readAll(ENTRIES - 500);
+    restart(1, LOG);
+    readAll(ENTRIES - 500);
+    assertThat(delivered).isEqualTo(LOG.subList(0, ENTRIES - 500));
+
+    read[2] = -1;
+    readAll(ENTRIES);
+    assertThat(delivered).isEqualTo(LOG.subList(0, ENTRIES));
+  }
+
+  @Test
+  void anOutvotedSenderDoesNotReplaceOneThatIsDown() {
+    readAll(1_500);
+    read[0] = -1;
+    logs.set(2, without(1_501));
+    readAll(ENTRIES);
+
+    assertThat(delivered).isEqualTo(LOG.subList(0, 1_500));
+    assertThat(receiver.dispute())
+        .isEqualTo(new Dispute(1_501, List.of(1, 2), List.of(1), Dispute.Kind.ENTRY));
+  }
+
+  @Test
+  void aSenderWithOneChangedLineCountsAgainOnceItHasAgreed() {
+    List<String> changed = new ArrayList<>(LOG);
+    changed.set(1_000, "changed");
+    logs.set(1, changed);
+    readAll(1_500);
+
+    read[2] = -1;
+    readAll(ENTRIES);
+
+    assertThat(delivered).isEqualTo(LOG.subList(0, ENTRIES));
+  }
+
+  private static List<String> without(int line) {
+    List<String> log = new ArrayList<>(LOG);
+    log.remove(line - 1);
+    return log;
+  }
+
+  private VouchBuilder voucher(int sender) {
+    return VouchBuilder.of(link.sending(), sender, message -> handle(sender, message));
+  }
+
+  private void restart(int sender, List<String> log) {
+    receiver.greeted(Peer.sender(sender), /* vouches= */ true);
+    logs.set(sender, log);
+    vouchers.set(sender, voucher(sender));
+    read[sender] = 0;
+  }
+
+  private void readAll(int last) {
+    IntStream.range(0, 3).filter(id -> read[id] >= 0).forEach(id -> read(id, last));
+    settle();
+  }
+
+  private void read(int sender, int last) {
+    if (last > read[sender]) {
+      Frame entries = entries(sender, read[sender] + 1, last);
+      read[sender] = last;
+      handle(sender, new Message.Data(entries, false, 0));
+      vouchers.get(sender).add(entries);
+      vouchers.get(sender).flush();
+    }
+  }
+
+  /** Lets the senders resend what is missing, and answer requests, until that adds nothing. */
+  private void settle() {
+    for (int idle = 0; idle < 12; idle++) {
+      int before = delivered.size();
+      answerRequests();
+      for (int sender = 0; sender < 3 && idle < 3; sender++) {
+        if (sender == idle && read[sender] > before) {
+          int last = Math.min(read[sender], before + 300);
+          handle(sender, new Message.Data(entries(sender, before + 1, last), true, 0));
+        }
+      }
+      idle = delivered.size() > before ? -1 : idle;
+    }
+  }
+
+  private void answerRequests() {
+    nowNanos += LinkOptions.defaults().maxReorderWindow().toNanos();
+    receiver.tick(nowNanos);
+    List<Envelope> sent = new ArrayList<>();
+    for (Envelope next = receiver.poll(); next != null; next = receiver.poll()) {
+      sent.add(next);
+    }
+    for (Envelope each : sent) {
+      int sender = each.peer().replica();
+      if (each.peer().side() == Side.SENDING
+          && each.message() instanceof Message.Doubt request
+          && request.first() <= read[sender]) {
+        VouchBuilder answer = VouchBuilder.answering(request, vouch -> handle(sender, vouch));
+        answer.add(
+            entries(sender, (int) request.first(), (int) Math.min(request.last(), read[sender])));
+        answer.flush();
+      }
+    }
+  }
+
+  private Frame entries(int sender, int first, int last) {
+    return Frame.of(
+        IntStream.rangeClosed(first, last)
+            .mapToObj(k -> Entry.of(k, logs.get(sender).get(k - 1).getBytes(UTF_8)))
+            .toList());
+  }
+
+  private void handle(int sender, Message message) {
+    receiver.handle(new Envelope(Peer.sender(sender), Epochs.of(link), message), nowNanos);
+    for (Frame frame = receiver.deliver(); frame != null; frame = receiver.deliver()) {
+      frame.entries().forEach(entry -> delivered.add(new String(entry.payload(), UTF_8)));
+    }
+  }
+}
