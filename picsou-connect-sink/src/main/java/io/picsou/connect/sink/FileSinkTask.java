@@ -64,8 +64,7 @@ public final class FileSinkTask extends ApplierSinkTask {
   @Override
   String remedyWhileWaiting(RsmException failure) {
     if (failure instanceof RepairGuard.UnfinishedException) {
-      return "The task waits until the file is complete. If the repair has ended, restart the task."
-          + " See docs/troubleshooting.md#fill-a-copy";
+      return "See docs/connectors/log-format.md#repairing-a-copy";
     }
     return failure.retriable() && failure.getCause() instanceof FileSystemException
         ? "Its directory must exist and be writable. " + Placement.RULE

@@ -164,6 +164,38 @@ class CopyRepairTest {
     assertResumes();
   }
 
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aRebalanceDuringATransferTruncatesNothing(boolean hasFailed) throws IOException {
+    copy("records", 0, "b");
+    if (hasFailed) {
+      damage("records");
+    }
+    Files.write(file, Arrays.copyOf(backup, 101));
+    if (!hasFailed) {
+      retry();
+    }
+
+    restart();
+    assertThat(file).hasSize(101);
+
+    Files.write(file, backup);
+    assertResumes();
+    assertThat(Path.of(file + ".damaged")).doesNotExist();
+  }
+
+  @Test
+  void anOperatorEndsTheWaitForAFileThatStaysIncomplete() throws IOException {
+    copy("records", 0, "b");
+    transfer(Arrays.copyOf(backup, 101), 101);
+
+    Files.delete(Path.of(file + ".damaged"));
+    retry();
+    restart();
+
+    assertResumes();
+  }
+
   @Test
   void aTransferToADirectoryThatWasMissingIsNotChanged() throws IOException {
     copy("records", 0, "b");

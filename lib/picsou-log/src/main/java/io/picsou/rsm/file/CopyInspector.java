@@ -29,11 +29,11 @@ final class CopyInspector {
     long checkpointBytes = checkpointBytes(file, format);
     try (FileChannel channel = FileChannel.open(file, READ)) {
       long bytes = channel.size();
-      boolean endsWithEntry =
-          bytes == 0
-              || (format == FileFormat.LINES
-                  ? endsWithLine(channel, bytes)
-                  : endsWithRecord(file, channel, base));
+      boolean isTorn =
+          bytes > 0
+              && (format == FileFormat.LINES
+                  ? !endsWithLine(channel, bytes)
+                  : hasTornTail(file, channel, base));
       BasicFileAttributes found = Files.readAttributes(file, BasicFileAttributes.class);
       return Optional.of(
           new CopyState(
@@ -42,7 +42,7 @@ final class CopyInspector {
               found.size(),
               found.lastModifiedTime(),
               checkpointBytes,
-              endsWithEntry && found.size() == bytes));
+              isTorn || found.size() != bytes));
     } catch (NoSuchFileException e) {
       return Optional.empty();
     }
@@ -62,20 +62,21 @@ final class CopyInspector {
     return last.get(0) == '\n';
   }
 
-  private static boolean endsWithRecord(Path file, FileChannel channel, long base)
-      throws IOException {
+  private static boolean hasTornTail(Path file, FileChannel channel, long base) throws IOException {
     try {
       if (!LogHeader.isComplete(channel, file)) {
-        return false;
+        return true;
       }
       LogScanner scanner =
           LogSearch.scannerBefore(Long.MAX_VALUE, file, channel, base, Long.MAX_VALUE);
       while (scanner.next(LogScanner.BLOCK_BYTES) != null) {
         // Only the end matters.
       }
-      return scanner.tail() == null;
+      return scanner.tail() != null;
+    } catch (ReplacedLogException e) {
+      return true;
     } catch (RsmException e) {
-      return false; // The file is corrupt, or has shrunk during the scan.
+      return false; // A writer refuses a corrupt file, and truncates nothing.
     }
   }
 }

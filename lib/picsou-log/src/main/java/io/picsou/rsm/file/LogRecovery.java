@@ -1,6 +1,7 @@
 package io.picsou.rsm.file;
 
 import io.picsou.core.entry.Frame;
+import io.picsou.rsm.SetBackException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
@@ -53,7 +54,8 @@ final class LogRecovery {
     rewrite(scanner, channel);
     // The end of a file that an operator is replacing only looks like a torn tail.
     if (channel.size() != size) {
-      throw new IOException("another program is writing to it");
+      throw new SetBackException(
+          "another program is writing to log " + path + "; open it again when that has finished");
     }
     TornTail tail = scanner.tail();
     if (tail != null) {

@@ -10,7 +10,7 @@ import java.util.Objects;
  * @param file the copy itself, or its last segment
  * @param fileKey identifies that file across renames, or is null if the system cannot
  * @param checkpointBytes the size that the file had at its checkpoint, or 0
- * @param endsWithEntry whether the file is empty, or ends with a complete entry
+ * @param isTorn whether the file ends inside an entry
  */
 public record CopyState(
     Path file,
@@ -18,7 +18,7 @@ public record CopyState(
     long bytes,
     FileTime modified,
     long checkpointBytes,
-    boolean endsWithEntry) {
+    boolean isTorn) {
 
   /** Returns whether nothing has written or replaced the file since an earlier state. */
   public boolean isUnchangedSince(CopyState earlier) {

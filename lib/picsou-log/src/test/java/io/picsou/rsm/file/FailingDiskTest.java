@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.SetBackException;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -68,9 +69,9 @@ class FailingDiskTest {
           }
         };
 
-    assertThatExceptionOfType(RsmException.class)
+    assertThatExceptionOfType(SetBackException.class)
         .isThrownBy(this::open)
-        .withMessageContaining("another program is writing to it");
+        .withMessageContaining("another program is writing to log");
     assertThat(log).hasBinaryContent(Arrays.copyOf(whole, size[0]));
   }
 

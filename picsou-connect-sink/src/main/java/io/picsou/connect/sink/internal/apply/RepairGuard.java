@@ -7,10 +7,13 @@ import io.picsou.rsm.file.LogFiles;
 import io.picsou.rsm.internal.CopyState;
 import io.picsou.rsm.internal.LockedLogException;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a task that opens its copy again from changing a file that an operator is repairing.
@@ -19,15 +22,23 @@ import java.util.function.Supplier;
  * half-written replacement. A transfer can stall for any time, so only the file itself is evidence.
  * If another program has changed the file, it must end with a complete entry. If the file has
  * failed or was seen unfinished, it must also have regained its length, unless a rename has
- * replaced it. A new task opens the copy in any state, so a restart ends the wait.
+ * replaced it.
+ *
+ * <p>A rebalance can start another task at any moment. An empty file beside the copy tells that
+ * task that a torn tail may be the end of a transfer. It is deleted when the copy has been opened.
  */
 public final class RepairGuard {
   /** Thrown while a copy may be under repair. */
   public static final class UnfinishedException extends RsmException {
     private static final long serialVersionUID = 1L;
 
-    private UnfinishedException(Path file) {
-      super("Another program has changed " + file + ", and may still be writing it", true, null);
+    private UnfinishedException(Path file, Path flag) {
+      super(
+          ("Another program has changed %s, and may still be writing it. The task waits until the"
+                  + " file is complete. If the repair has ended, delete %s and restart the task")
+              .formatted(file, flag),
+          true,
+          null);
     }
   }
 
@@ -43,7 +54,10 @@ public final class RepairGuard {
     CHANGED
   }
 
+  private static final Logger LOG = LoggerFactory.getLogger(RepairGuard.class);
+
   private final Path copy;
+  private final Path flag;
   private final boolean isText;
   private final Instant started = Instant.now();
   private Cause cause = Cause.NONE;
@@ -60,8 +74,12 @@ public final class RepairGuard {
   /** The error that opening the file in the state {@link #left} would repeat, or null. */
   private RsmException corruption;
 
+  /** Whether this task has set the flag. It does so once, so that an operator can delete it. */
+  private boolean isFlagged;
+
   public RepairGuard(Path copy, boolean isText) {
     this.copy = copy;
+    this.flag = copy.toAbsolutePath().resolveSibling(copy.getFileName() + ".damaged");
     this.isText = isText;
   }
 
@@ -71,13 +89,14 @@ public final class RepairGuard {
    * @throws RsmException if it may be, or the opener has failed
    */
   public EntryApplier open(Supplier<EntryApplier> opener) {
-    CopyState found = cause == Cause.NONE ? null : inspect();
+    CopyState found = cause == Cause.NONE && !Files.exists(flag) ? null : inspect();
     if (found != null) {
       requireNoRepair(found);
     }
     try {
       EntryApplier opened = opener.get();
       cause = Cause.NONE;
+      setFlag(false);
       return opened;
     } catch (LockedLogException e) {
       cause = Cause.NONE;
@@ -86,6 +105,7 @@ public final class RepairGuard {
       onClosed(e);
       if (cause == Cause.FAILED && !e.retriable()) {
         corruption = e;
+        setFlag(true);
         completeBytes = Math.max(completeBytes, left.bytes());
       }
       throw e;
@@ -114,14 +134,15 @@ public final class RepairGuard {
       if (corruption != null) {
         throw corruption;
       }
-    } else if (cause == Cause.MISSING) {
+    } else if (cause == Cause.NONE || cause == Cause.MISSING) {
       // A disk that is mounted late has an old file, whose torn tail is that of a crash.
-      if (!found.endsWithEntry() && found.modified().toInstant().isAfter(started)) {
-        throw new UnfinishedException(found.file());
+      if (found.isTorn()
+          && (cause == Cause.NONE || found.modified().toInstant().isAfter(started))) {
+        throw unfinished(found);
       }
-    } else if (!found.endsWithEntry() || hasShrunkInPlace(found)) {
+    } else if (found.isTorn() || hasShrunkInPlace(found)) {
       suspect = found;
-      throw new UnfinishedException(found.file());
+      throw unfinished(found);
     }
   }
 
@@ -133,6 +154,27 @@ public final class RepairGuard {
     int order = found.file().compareTo(left.file());
     boolean isSameFile = Objects.equals(found.fileKey(), suspect.fileKey());
     return order < 0 || (order == 0 && isSameFile && found.bytes() < completeBytes);
+  }
+
+  private UnfinishedException unfinished(CopyState found) {
+    if (!isFlagged) {
+      setFlag(true);
+    }
+    return new UnfinishedException(found.file(), flag);
+  }
+
+  /** A failure is only logged, because the disk may be full, and this task needs no flag. */
+  private void setFlag(boolean isSet) {
+    isFlagged = isSet;
+    try {
+      if (!isSet) {
+        Files.deleteIfExists(flag);
+      } else if (Files.notExists(flag)) {
+        Files.createFile(flag);
+      }
+    } catch (IOException e) {
+      LOG.debug("{} cannot be changed", flag, e);
+    }
   }
 
   /** Returns null if the copy has no file. */
