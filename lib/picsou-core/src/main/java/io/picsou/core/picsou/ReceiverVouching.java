@@ -167,7 +167,8 @@ final class ReceiverVouching {
       reset(link);
       output.onStoreChanged();
     }
-    if (tally != null) {
+    // The sender may belong to a configuration that this receiver does not have yet.
+    if (tally != null && peer.replica() < link.sending().size()) {
       // Its unverified entries and digests may come from the log that it had before.
       store.forgetOrigin(peer);
       tally.onReconnected(peer.replica());
