@@ -82,11 +82,11 @@ class TrueCopiesIT extends FileLinks {
     awaitProblem("has stopped at entry 4000", "without sender 1");
     awaitCopies("views", 3_999);
 
-    String withoutPosition =
+    String earlierLine =
         """
-        '{"seq": 1000, "first": 1001, '"$(grep -o '"fingerprint":"[^"]*"' <<< "$offset")"'}'\
+        '{"seq": 3000, "file": "views-a-1.txt", "line": 1001, '"$(grep -o '"fingerprint":"[^"]*"' <<< "$offset")"'}'\
         """;
-    repair("views", script -> script.replace("\"$offset\"", withoutPosition));
+    repair("views", script -> script.replace("\"$offset\"", earlierLine));
 
     awaitCopies("views", 5_000);
   }
