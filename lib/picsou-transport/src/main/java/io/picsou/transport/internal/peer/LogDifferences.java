@@ -119,7 +119,17 @@ public final class LogDifferences {
     return known == null || entry < known.differingEntry();
   }
 
-  private void report(Peer peer, long entry, String text) {
+  /** Replicas whose rotators keep different histories differ from their first entry on. */
+  private static String withCause(String text, long entry) {
+    return entry > 1
+        ? text
+        : text
+            + ". If the logs are rotated, their oldest files may begin with different lines. See"
+            + " docs/connectors/rotation.md#align-the-replicas";
+  }
+
+  private void report(Peer peer, long entry, String finding) {
+    String text = withCause(finding, entry);
     findings.put(peer, new Finding(entry, text));
     if (warnings.merge(peer, 1, Integer::sum) <= MAX_WARNINGS) {
       LOG.warn("{}", text);
@@ -138,7 +148,7 @@ public final class LogDifferences {
       findings.clear(); // Nobody was outvoted.
     }
     List<Peer> senders = dispute.senders().stream().map(Peer::sender).toList();
-    String text = describe(dispute);
+    String text = withCause(describe(dispute), dispute.sequence());
     Finding finding = new Finding(dispute.sequence(), text);
     if (!disputed.containsValue(finding)) {
       LOG.warn("{}", text);
