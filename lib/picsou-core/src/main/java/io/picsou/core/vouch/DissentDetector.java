@@ -3,6 +3,7 @@ package io.picsou.core.vouch;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.internal.Dispute;
+import io.picsou.core.protocol.internal.DisputeKind;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -85,7 +86,7 @@ final class DissentDetector {
     IntPredicate agrees = id -> Arrays.equals(expected.others()[id], vouched.digest());
     if (replacement == null && senders.stakeOf(agrees) >= senders.honestStake()) {
       List<Integer> ids = IntStream.range(0, senders.size()).filter(agrees).boxed().toList();
-      replacement = new Dispute(sequence, ids, List.of(), Dispute.Kind.REPLACEMENT);
+      replacement = new Dispute(sequence, ids, List.of(), DisputeKind.REPLACEMENT);
     }
   }
 

@@ -5,6 +5,7 @@ import io.picsou.core.cluster.Link;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
 import io.picsou.core.protocol.internal.Dispute;
+import io.picsou.core.protocol.internal.DisputeKind;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -147,7 +148,7 @@ public final class FingerprintTally {
     }
     List<Integer> ids = senders().filter(this::isUndecided).boxed().toList();
     long within = LogFingerprint.entriesAt(adopted.length());
-    return new Dispute(within, ids, List.of(), Dispute.Kind.FINGERPRINT);
+    return new Dispute(within, ids, List.of(), DisputeKind.FINGERPRINT);
   }
 
   private boolean isUndecided(int sender) {

@@ -8,6 +8,7 @@ import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
 import io.picsou.core.protocol.internal.Dispute;
+import io.picsou.core.protocol.internal.DisputeKind;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -335,7 +336,7 @@ public final class VouchTally {
     List<Integer> ignored = ids.stream().filter(id -> !outvoted.counts(id, next)).toList();
     return camps.size() < 2 && sending.stakeOf(ids::contains) < requiredSenderStake()
         ? null
-        : new Dispute(next, ids, ignored, Dispute.Kind.ENTRY);
+        : new Dispute(next, ids, ignored, DisputeKind.ENTRY);
   }
 
   /** Returns whether the stored entry matches an agreed digest. */

@@ -14,6 +14,7 @@ import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
 import io.picsou.core.protocol.internal.Dispute;
+import io.picsou.core.protocol.internal.DisputeKind;
 import io.picsou.core.vouch.VouchBuilder;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,7 +70,7 @@ class SecondWrongSenderTest {
 
     assertThat(delivered).isEqualTo(LOG.subList(0, 2_000));
     assertThat(receiver.dispute())
-        .isEqualTo(new Dispute(2_001, List.of(0, 1, 2), List.of(1), Dispute.Kind.ENTRY));
+        .isEqualTo(new Dispute(2_001, List.of(0, 1, 2), List.of(1), DisputeKind.ENTRY));
   }
 
   @Test
@@ -105,7 +106,7 @@ class SecondWrongSenderTest {
 
     assertThat(delivered).isEqualTo(LOG.subList(0, 1_500));
     assertThat(receiver.dispute())
-        .isEqualTo(new Dispute(1_501, List.of(1, 2), List.of(1), Dispute.Kind.ENTRY));
+        .isEqualTo(new Dispute(1_501, List.of(1, 2), List.of(1), DisputeKind.ENTRY));
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.picsou.core.cluster.Thresholds;
 import io.picsou.core.picsou.Fixtures;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.internal.Dispute;
+import io.picsou.core.protocol.internal.DisputeKind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -124,7 +125,7 @@ class FingerprintTallyTest {
     assertThat(tally.tie()).isNull();
     tally.tick(TIMEOUT);
     assertThat(tally.tie())
-        .isEqualTo(new Dispute(256, List.of(0, 1), List.of(), Dispute.Kind.FINGERPRINT));
+        .isEqualTo(new Dispute(256, List.of(0, 1), List.of(), DisputeKind.FINGERPRINT));
     assertThat(tally.mustWait(0)).isTrue();
 
     tally.onDisconnected(1, TIMEOUT);

@@ -12,6 +12,7 @@ import io.picsou.core.picsou.Fixtures;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.internal.Dispute;
+import io.picsou.core.protocol.internal.DisputeKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -104,7 +105,7 @@ class VouchTallyTest {
     assertThat(tally.dispute()).isNull();
     vouches(Peer.sender(1), 1, 1, 1);
     assertThat(tally.dispute())
-        .isEqualTo(new Dispute(1, List.of(1, 2), List.of(), Dispute.Kind.ENTRY));
+        .isEqualTo(new Dispute(1, List.of(1, 2), List.of(), DisputeKind.ENTRY));
     assertThat(dissent).isEmpty();
 
     vouches(Peer.sender(0), 1, 1, 0);
@@ -122,7 +123,7 @@ class VouchTallyTest {
 
     vouches(Peer.sender(3), 1, 256, 1);
     assertThat(tally.replacement())
-        .isEqualTo(new Dispute(1, List.of(0, 3), List.of(), Dispute.Kind.REPLACEMENT));
+        .isEqualTo(new Dispute(1, List.of(0, 3), List.of(), DisputeKind.REPLACEMENT));
   }
 
   @Test

@@ -9,18 +9,9 @@ import java.util.List;
  * @param senders their IDs, in ascending order
  * @param outvoted those among them whose votes do not count, because they have differed before
  */
-public record Dispute(long sequence, List<Integer> senders, List<Integer> outvoted, Kind kind) {
-  /** What the senders disagree on. */
-  public enum Kind {
-    /** Too few of them agree on the next entry. */
-    ENTRY,
-    /** Their fingerprints differ within the entries up to the given one. */
-    FINGERPRINT,
-    /** They agree with each other, but contradict a digest that was agreed before. */
-    REPLACEMENT
-  }
-
+public record Dispute(
+    long sequence, List<Integer> senders, List<Integer> outvoted, DisputeKind kind) {
   public boolean isReplacement() {
-    return kind == Kind.REPLACEMENT;
+    return kind == DisputeKind.REPLACEMENT;
   }
 }

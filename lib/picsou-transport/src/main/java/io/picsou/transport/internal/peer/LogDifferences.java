@@ -5,6 +5,7 @@ import io.picsou.core.cluster.Link;
 import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.internal.Dispute;
+import io.picsou.core.protocol.internal.DisputeKind;
 import io.picsou.core.vouch.LogFingerprint;
 import java.util.HashMap;
 import java.util.List;
@@ -164,7 +165,7 @@ public final class LogDifferences {
               + " docs/troubleshooting.md#another-log")
           .formatted(link.id(), names, dispute.sequence());
     }
-    if (dispute.kind() == Dispute.Kind.FINGERPRINT) {
+    if (dispute.kind() == DisputeKind.FINGERPRINT) {
       return ("Link %s has stopped receiving from %s, because their logs differ %s, and neither has a"
               + " majority. Start any sender that is down, or stop the one with the wrong log. %s")
           .formatted(
