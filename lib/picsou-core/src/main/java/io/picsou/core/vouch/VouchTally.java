@@ -211,6 +211,13 @@ public final class VouchTally {
    * of its vouchers. Entries are verified only afterwards.
    */
   private void recount() {
+    countChangedVotes();
+    for (Run run = unchecked.poll(); run != null; run = unchecked.poll()) {
+      check(run);
+    }
+  }
+
+  private void countChangedVotes() {
     for (int sender = outvoted.pollChanged(); sender >= 0; sender = outvoted.pollChanged()) {
       for (Run run : runs.values()) {
         withdrawStaleVotes(sender, run);
@@ -222,9 +229,6 @@ public final class VouchTally {
           }
         }
       }
-    }
-    for (Run run = unchecked.poll(); run != null; run = unchecked.poll()) {
-      check(run);
     }
   }
 
@@ -358,6 +362,7 @@ public final class VouchTally {
         check(run);
       }
     }
+    recount();
   }
 
   /**
@@ -378,6 +383,7 @@ public final class VouchTally {
     long before = run.verifiedUpTo();
     for (Message.Run next = nextCompletePart(run); next != null; next = nextCompletePart(run)) {
       RunDigest digest = run.verified == null ? new RunDigest(run.first) : run.verified.copy();
+      Map<Long, Message.Run> prefixes = addClaimedPrefixes(digest, run, next.last());
       if (!add(digest, next.last())) {
         break;
       }
@@ -388,10 +394,48 @@ public final class VouchTally {
         break;
       }
       run.verified = digest;
+      compare(run, prefixes);
     }
     if (run.verifiedUpTo() > before) {
       forget(run, run.verifiedUpTo());
+      countChangedVotes();
       advance();
+    }
+  }
+
+  /**
+   * Adds entries to a digest, and returns its value at the end of each sender's claim before {@code
+   * last}. The claims of a shifted log may never end where an agreed digest does.
+   */
+  private Map<Long, Message.Run> addClaimedPrefixes(RunDigest digest, Run run, long last) {
+    Map<Long, Message.Run> prefixes = new TreeMap<>();
+    if (run.first > upTo + 1) {
+      return prefixes; // An earlier run may still revoke the agreement on this one.
+    }
+    long[] ends =
+        run.claims.stream()
+            .filter(each -> !each.currentSenders.isEmpty())
+            .mapToLong(each -> each.vouched.last())
+            .filter(end -> end >= digest.next() && end < last)
+            .sorted()
+            .distinct()
+            .toArray();
+    for (long end : ends) {
+      if (!add(digest, end)) {
+        break;
+      }
+      prefixes.put(end, new Message.Run(run.first, end, digest.value()));
+    }
+    return prefixes;
+  }
+
+  /** Compares the senders' claims with the digests of verified prefixes of their run. */
+  private void compare(Run run, Map<Long, Message.Run> prefixes) {
+    for (Message.Run verified : prefixes.values()) {
+      dissent.onAgreed(verified);
+      for (Claim claim : run.claims(verified.last())) {
+        claim.currentSenders.stream().forEach(sender -> dissent.check(sender, claim.vouched));
+      }
     }
   }
 

@@ -73,6 +73,22 @@ class SecondWrongSenderTest {
         .isEqualTo(new Dispute(2_001, List.of(0, 1, 2), List.of(1), DisputeKind.ENTRY));
   }
 
+  /** The shifted log's digests always end one entry earlier than those of the others. */
+  @Test
+  void bothLossesMayBeInOneRun() {
+    logs.set(1, without(1_115));
+    logs.set(2, without(1_201));
+    readAll(1_100);
+    for (int last = 1_110; last <= 1_400; last += 10) {
+      read(0, last);
+      read(1, last < 1_115 ? last : last - 1);
+      read(2, last < 1_201 ? last : last - 1);
+    }
+    settle();
+
+    assertThat(delivered).isEqualTo(LOG.subList(0, 1_200));
+  }
+
   @Test
   void aRestartWithoutARepairChangesNothing() {
     readAll(ENTRIES);
