@@ -16,7 +16,7 @@ import java.util.stream.IntStream;
  * costs no progress within the thresholds. Not thread-safe.
  */
 final class OutvotedSenders {
-  /** What is known about one sender. */
+  /** The digest that one sender has contradicted, and which of its votes the receiver ignores. */
   private static final class Standing {
     /** The first digest that it has contradicted, or null if it is not outvoted. */
     Message.Run contradicted;
