@@ -154,7 +154,8 @@ class RotatorsIT {
     policy.setParent(appender);
     policy.setFileNamePattern(directory + "/" + row.names());
     policy.setMaxFileSize(FileSize.valueOf(FILE_SIZE));
-    policy.setMaxHistory(7);
+    // There is no maxHistory. The cleanups of rapid rotations would share a calendar that is not
+    // thread-safe, and Logback would then sometimes delete the files of the current day.
     policy.start();
     appender.setRollingPolicy(policy);
     appender.start();
