@@ -16,6 +16,7 @@ import io.picsou.rsm.internal.FileOffset;
 import io.picsou.testkit.InstalledProgram;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -200,13 +201,29 @@ class RotatorsIT {
     try (Application application = log4j("app-2020-01-02-%i.log.gz", "")) {
       for (int file = 0; file < FileSeries.LOG4J_MAX + 4; file++) {
         write(application, 1);
-        TimeUnit.MILLISECONDS.sleep(20); // The kernel's clock for files has ticks of up to 10 ms.
+        separateModificationTimes();
       }
     }
     start(row);
 
     assertThatThrownBy(this::readAll).hasMessageContaining(row.setting());
     assertThat(read).containsExactly("yesterday");
+  }
+
+  /**
+   * Waits for Log4j's compression, and for a tick of the kernel's clock, which takes up to 10 ms.
+   * Only different times show in which direction the files of a new log are counted.
+   */
+  private void separateModificationTimes() throws IOException, InterruptedException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    boolean isCompressing;
+    do {
+      try (DirectoryStream<Path> plain = Files.newDirectoryStream(directory, "app-*.log")) {
+        isCompressing = plain.iterator().hasNext();
+      }
+      TimeUnit.MILLISECONDS.sleep(20);
+    } while (isCompressing && System.nanoTime() - deadline < 0);
+    assertThat(isCompressing).isFalse();
   }
 
   private Application log4j(String names, String setting) throws IOException {
@@ -223,8 +240,11 @@ class RotatorsIT {
             context, new ConfigurationSource(new ByteArrayInputStream(xml.getBytes(UTF_8)))));
     return new Application() {
       @Override
-      public void log(String line) {
+      public void log(String line) throws IOException, InterruptedException {
         context.getRootLogger().info(line);
+        if (source == null && written.size() % LINES_PER_FILE == 0) {
+          separateModificationTimes();
+        }
       }
 
       @Override
