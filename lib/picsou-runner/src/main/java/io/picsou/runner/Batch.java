@@ -70,6 +70,11 @@ record Batch(
     return count == 0 ? first : records.get(count - 1).kafkaOffset() + 1;
   }
 
+  /** Returns the records from one offset up to but excluding another. */
+  List<SinkRecord> between(long from, long to) {
+    return records.subList(countBefore(from), countBefore(Math.max(from, to)));
+  }
+
   /** Returns the number of records with a lower offset. */
   int countBefore(long offset) {
     int low = 0;

@@ -3,10 +3,12 @@ package io.picsou.runner;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
@@ -51,6 +53,9 @@ public final class Pipeline implements AutoCloseable {
   private final CountDownLatch ended = new CountDownLatch(1);
   private boolean closed;
 
+  /** The topics with a sink that needs one record for each entry. */
+  private final Set<String> unpackedTopics = new HashSet<>();
+
   private Pipeline(PipelineOptions options, OffsetsFile offsets, Consumer<Failure> onFailure) {
     this.options = options;
     this.offsets = offsets;
@@ -68,6 +73,9 @@ public final class Pipeline implements AutoCloseable {
       List<ConnectorFile> files, PipelineOptions options, Consumer<Failure> onFailure) {
     List<PluginLoader.Checked> checked = PluginLoader.check(files);
     Pipeline pipeline = new Pipeline(options, OffsetsFile.open(options.offsets()), onFailure);
+    checked.stream()
+        .filter(each -> each.isSink() && !each.readsPackedRecords())
+        .forEach(sink -> pipeline.unpackedTopics.addAll(sink.topics()));
     try {
       // Sources come first, because a topic's offsets depend on its source.
       checked.stream()
@@ -116,6 +124,9 @@ public final class Pipeline implements AutoCloseable {
       known.forEach(
           (next, offset) ->
               topic.replayIndex().passed(new ReplayIndex.Position(next, partition, offset)));
+      if (!unpackedTopics.contains(name) && source.packUnlessConfigured()) {
+        topic.countEntries();
+      }
     }
     topic.replayFrom(source);
     return topic;

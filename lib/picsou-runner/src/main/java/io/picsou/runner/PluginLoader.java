@@ -61,6 +61,13 @@ final class PluginLoader {
       return connector instanceof SinkConnector;
     }
 
+    /**
+     * Returns whether it is one of Picsou's own sinks, on whose module this one does not depend.
+     */
+    boolean readsPackedRecords() {
+      return connector.getClass().getPackageName().equals("io.picsou.connect.sink");
+    }
+
     /** Returns the topics to which a sink subscribes. */
     Set<String> topics() {
       Set<String> topics = new TreeSet<>();

@@ -165,8 +165,7 @@ final class Replay implements AutoCloseable {
   /** Returns the wanted records of a batch, up to those that the topic holds. */
   private List<SinkRecord> select(Batch batch) {
     long held = topic.firstHeld();
-    List<SinkRecord> records =
-        batch.records().subList(batch.countBefore(wanted), batch.countBefore(held));
+    List<SinkRecord> records = batch.between(wanted, held);
     if (!records.isEmpty()) {
       requested = records.get(records.size() - 1).kafkaOffset() + 1;
       lastBatch = Position.after(batch.sent().get(0), batch.offsetAfter(1));

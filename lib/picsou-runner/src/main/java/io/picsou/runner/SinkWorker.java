@@ -149,10 +149,10 @@ final class SinkWorker extends Worker {
     putRetries.succeeded();
     if (!records.isEmpty()) {
       SinkRecord last = records.get(records.size() - 1);
-      subscriptions
-          .get(new TopicPartition(last.topic(), last.kafkaPartition()))
-          .seek(last.kafkaOffset() + 1);
-      put.addAndGet(records.size());
+      Subscription subscription =
+          subscriptions.get(new TopicPartition(last.topic(), last.kafkaPartition()));
+      subscription.seek(last.kafkaOffset() + 1);
+      put.addAndGet(subscription.topic().count(records));
     }
     return !records.isEmpty();
   }

@@ -36,6 +36,7 @@ final class SourceWorker extends Worker implements Replay.Source {
 
   private final SourceTask task;
   private final Map<String, String> taskSettings;
+  private final boolean canPack;
   private final Map<String, Topic> topics;
   private final OffsetsFile offsets;
   private final InFlightRecords inFlight = new InFlightRecords();
@@ -61,10 +62,21 @@ final class SourceWorker extends Worker implements Replay.Source {
       BiConsumer<String, Throwable> onFailure) {
     super(plugin.name(), onFailure);
     this.task = plugin.task();
-    this.taskSettings = Placement.embedded(plugin.taskSettings());
+    this.taskSettings = new HashMap<>(Placement.embedded(plugin.taskSettings()));
+    this.canPack = plugin.connector().config().names().contains(RecordSettings.PACKED);
     this.topics = topics;
     this.offsets = offsets;
     this.retries = new RetryBackoff(plugin.name());
+  }
+
+  /**
+   * Lets the task pack its entries, unless its configuration says whether it does. Call this before
+   * the worker starts.
+   *
+   * @return whether this call has enabled packing
+   */
+  boolean packUnlessConfigured() {
+    return canPack && taskSettings.putIfAbsent(RecordSettings.PACKED, "true") == null;
   }
 
   @Override
@@ -117,14 +129,17 @@ final class SourceWorker extends Worker implements Replay.Source {
   /** Appends records to their topics. The source does not count as drained meanwhile. */
   private boolean handOver(List<SourceRecord> records) throws InterruptedException {
     boolean heartbeats = task instanceof SourceHealth health && health.polledOnlyHeartbeats();
+    long count = topic(records.get(0).topic()).count(records);
     if (!heartbeats) {
-      required = polled.get() + records.size();
+      required = polled.get() + count;
     }
     handingOver = true;
     hasBacklog = task instanceof SourceHealth health && health.hasBacklog();
     outage = null;
     try {
-      return append(records, heartbeats);
+      boolean appended = append(records, heartbeats);
+      polled.addAndGet(appended ? count : 0);
+      return appended;
     } finally {
       handingOver = false;
     }
@@ -143,7 +158,6 @@ final class SourceWorker extends Worker implements Replay.Source {
       }
       from = to;
     }
-    polled.addAndGet(records.size());
     return true;
   }
 
@@ -202,7 +216,7 @@ final class SourceWorker extends Worker implements Replay.Source {
     } catch (RuntimeException e) {
       log.error("{} failed to commit acknowledged records", name(), e);
     }
-    released.forEach(run -> committed.addAndGet(run.records().size()));
+    released.forEach(run -> committed.addAndGet(run.topic().count(run.records())));
   }
 
   /**

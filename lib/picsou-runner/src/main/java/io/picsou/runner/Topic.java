@@ -1,6 +1,8 @@
 package io.picsou.runner;
 
+import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.EntryHeaders;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -9,7 +11,9 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.header.Header;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.source.SourceRecord;
 
@@ -43,6 +47,7 @@ final class Topic {
   private final ReplayIndex replayIndex = new ReplayIndex();
   private final String rsm;
   private Replay.Source source;
+  private boolean countsEntries;
   private long heldRecords;
   private long heldBytes;
   private long next;
@@ -178,12 +183,34 @@ final class Topic {
     }
   }
 
-  /** Returns the number of held records from one offset up to but excluding another. */
+  /**
+   * Makes a packed record count as its entries, so that packing which the user has not asked for
+   * does not change the reported progress. Call this before the first record is appended.
+   */
+  void countEntries() {
+    countsEntries = true;
+  }
+
+  /** Returns what records add to the progress of a connector. */
+  long count(List<? extends ConnectRecord<?>> records) {
+    return countsEntries ? records.stream().mapToLong(Topic::entries).sum() : records.size();
+  }
+
+  private static long entries(ConnectRecord<?> record) {
+    Header last = record.headers().lastWithName(EntryHeaders.FRAME);
+    if (last == null) {
+      return 1;
+    }
+    long first = EntryCodec.sequenceAt(ByteBuffer.wrap((byte[]) record.value()), 0);
+    return Long.parseLong(last.value().toString()) - first + 1;
+  }
+
+  /** Counts the held records from one offset up to but excluding another. */
   long count(long from, long to) {
     lock.lock();
     try {
       return held.headMap(to).values().stream()
-          .mapToLong(batch -> Math.max(0, batch.countBefore(to) - batch.countBefore(from)))
+          .mapToLong(batch -> count(batch.between(from, to)))
           .sum();
     } finally {
       lock.unlock();

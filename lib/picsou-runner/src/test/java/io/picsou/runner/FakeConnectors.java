@@ -248,7 +248,9 @@ public final class FakeConnectors {
         throw new RetriableException("not now");
       }
       for (SinkRecord record : records) {
-        probe.values.add((Long) record.value());
+        if (record.value() instanceof Long value) {
+          probe.values.add(value);
+        }
         probe.offsets.add(record.kafkaOffset());
       }
       long rewind = records.isEmpty() ? -1 : probe.rewindOnce.getAndSet(-1);
