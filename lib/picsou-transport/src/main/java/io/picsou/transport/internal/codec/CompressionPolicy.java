@@ -38,13 +38,15 @@ public final class CompressionPolicy {
   /** How much unused time may be saved for a burst. */
   static final long BURST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
-  /** The default of both zstd and Kafka. */
-  static final int FAST_LEVEL = 3;
+  /** It takes about half the time of zstd's default level 3, for up to 3% more bytes. */
+  static final int FAST_LEVEL = 1;
 
-  /** It takes about twice the time, and saves about 8% of the bytes of Kubernetes objects. */
+  /** It takes several times as long, and saves about 13% of the bytes of Kubernetes objects. */
   static final int HIGH_LEVEL = 7;
 
   private static final long PERIOD_NANOS = TimeUnit.SECONDS.toNanos(2);
+
+  /** A smaller share would not suffice to fill a line of 5 Mbit/s with Kubernetes objects. */
   private static final long HIGH_LEVEL_BUDGET_NANOS = PERIOD_NANOS / 16;
 
   /** The minimum time at the fast level. Each change of the level discards zstd's window. */
@@ -66,7 +68,7 @@ public final class CompressionPolicy {
   private long fastUntilNanos;
 
   public CompressionPolicy(long nowNanos) {
-    this(CompressionPolicy::threadNanos, nowNanos);
+    this(threadClock(), nowNanos);
   }
 
   CompressionPolicy(LongSupplier cpuClock, long nowNanos) {
@@ -78,11 +80,11 @@ public final class CompressionPolicy {
   }
 
   /** Elapsed time would count pauses of a busy machine as the cost of compression. */
-  private static long threadNanos() {
+  private static LongSupplier threadClock() {
     ThreadMXBean threads = ManagementFactory.getThreadMXBean();
     return threads.isCurrentThreadCpuTimeSupported() && threads.isThreadCpuTimeEnabled()
-        ? threads.getCurrentThreadCpuTime()
-        : System.nanoTime();
+        ? threads::getCurrentThreadCpuTime
+        : System::nanoTime;
   }
 
   boolean allows(long nowNanos) {
