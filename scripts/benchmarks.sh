@@ -64,7 +64,7 @@ links='--pair-mbit 0.5 --rtt-ms 60'
 line='--line-mbit 4 --rtt-ms 60'
 all='--systems PICSOU,MIRRORMAKER,MIRRORMAKER_UNORDERED'
 kafka="compare --rounds 1 --no-ceiling --strategies PICSOU,KAFKA --replicas 3 $links --warmup 2 --seconds 20"
-etcd='connect --etcd --members 3 --loads 100,0 --seconds 10 --warm-up 24 --rounds 3'
+etcd='connect --etcd --members 3 --loads 100,0 --seconds 10 --warm-up 6 --rounds 1 --runs 3'
 # Timers determine a pause, so these JVMs only have to start quickly.
 worker_loss='connect --etcd --systems PICSOU,MIRRORMAKER --workers 3 --loads 100 --seconds 3 --warm-up 0 --rounds 1 --runs 3'
 worker_loss+=' --give-up 20 --java=-XX:+UseSerialGC --java=-XX:TieredStopAtLevel=1'
@@ -95,12 +95,14 @@ directory=/dev/shm
 for replicas in 4 10 19; do
   define "claim-size-$replicas" "$sizes --replicas $replicas"
 done
+define claim-memory "${sizes/durable/memory} --replicas 4"
 # SHA-256 reaches its speed only with the optimizing compiler, which shares the CPUs with all replicas.
 define claim-cpu "$durable --strategies PICSOU,ATA --replicas 7 --bytes 1000000 --byzantine ack-inf --warmup 6 --seconds 20"
 define mirrormaker 'connect --systems PICSOU,PACKED,MIRRORMAKER --bytes 1000 --entries 600000 --warm-up 4 --rounds 3'
 define file-link 'files -Dpicsou.lines=500000 -Dpicsou.seconds=10'
 define topic-growth 'pair topicGrowth -Dpicsou.seconds=30'
 define etcd "$etcd"
+define etcd-one-replica 'connect --etcd --systems PICSOU,MIRRORMAKER --members 1 --loads 100,0 --seconds 10 --warm-up 6 --rounds 3'
 define worker-loss-no-delay "$worker_loss --rebalance-delay-ms 0"
 define long-line-cubic "$long_line --loss-percent 0.1"
 define long-line-no-loss "$long_line"

@@ -29,6 +29,7 @@ class ConnectEtcdIT {
           .containsPattern(system + ": paused [0-9.]+ s after a crash; the copy equals the source");
     }
     assertThat(out).contains("broker", "etcd-A0", "etcd-B0", "etcdctl", "worker-A", "worker-B");
+    assertThat(out).containsPattern("(?m)^CPU s .* compilers ");
     assertThat(raw).content().contains("pause", "equalAfter").doesNotContain(directory.toString());
     assertThat(directory).isEmptyDirectory();
   }

@@ -218,7 +218,7 @@ public final class EtcdBench {
       String name, int rate, EtcdReplication replication, TimedWrites writes, List<Round> results)
       throws IOException, InterruptedException, TimeoutException {
     long before = writes.count();
-    CpuMeter cpu = new CpuMeter(pids);
+    CpuMeter cpu = CpuMeter.separatingCompilers(pids);
     long begin = System.nanoTime();
     Spread age = write(writes, rate, options.seconds());
     double perSecond = (writes.count() - before) / secondsSince(begin);

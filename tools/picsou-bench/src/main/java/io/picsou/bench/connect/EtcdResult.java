@@ -29,7 +29,7 @@ public record EtcdResult(
    * @param age the age of the copy while clients wrote
    * @param equalAfter the time from the last write until the copy was equal, or null if it did not
    *     catch up
-   * @param cpu the CPU time of each process, by name
+   * @param cpu the CPU time of each process by name, and separately that of their JIT compilers
    */
   public record Round(
       int load, double perSecond, Spread age, Double equalAfter, Map<String, Double> cpu) {}
