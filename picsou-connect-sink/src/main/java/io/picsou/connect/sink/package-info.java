@@ -8,6 +8,9 @@
  * {@link PicsouSinkTasks} and {@link EtcdSinkTasks} run one such task for every partition that the
  * worker assigns.
  *
+ * <p>The writers are in the libraries, such as {@code LineApplier} in {@code picsou-log}. This
+ * module's README names the writer of each connector.
+ *
  * <p>Connect clusters store the names of the connector and task classes, so these must not change.
  * The helpers are in the packages below {@code internal}.
  */

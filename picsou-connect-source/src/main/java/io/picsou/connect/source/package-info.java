@@ -6,6 +6,9 @@
  * LogSourceTask}, which reads it from a state machine or a file. Source offsets contain the
  * sequence number, so delivery is exactly once if the worker supports it.
  *
+ * <p>The readers are in the libraries, such as {@code LogFollower} in {@code picsou-log}. This
+ * module's README names the reader of each connector.
+ *
  * <p>Connect clusters store the names of the connector and task classes, so these must not change.
  * The helpers are in the packages below {@code internal}.
  */

@@ -24,7 +24,7 @@ final class KubernetesHistory {
 
   private static final String RESOURCE = "history.log.xz";
 
-  /** The size of a log file's header (docs/connectors/log-format.md). */
+  /** The size of a log file's header (docs/reference/log-file.md). */
   private static final int HEADER_BYTES = 16;
 
   private static final List<Entry> ENTRIES = load();
