@@ -359,7 +359,8 @@ public final class LinkKeys {
       Setting.inPlace(def, RECONNECT_MIN, Type.LONG, defaults.reconnectMin().toMillis())
           .valid(between(1, MAX_WAIT_MS))
           .documentedAs(
-              "Backoff before the first attempt to reconnect. It doubles with each attempt.");
+              "Backoff before the first attempt to reconnect. It doubles with each attempt, but"
+                  + " only up to a tenth of the maximum during the first 100 attempts.");
       Setting.inPlace(def, RECONNECT_MAX, Type.LONG, defaults.reconnectMax().toMillis())
           .valid(between(1, MAX_WAIT_MS))
           .documentedAs(
