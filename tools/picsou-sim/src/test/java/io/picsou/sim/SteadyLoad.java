@@ -43,6 +43,7 @@ final class SteadyLoad {
   private final double load;
   private final int seconds;
   private final List<Fault> faults = new ArrayList<>();
+  private LinkOptions options = LinkOptions.defaults();
   private int entryBytes = 10_000;
   private long syncNanos = 10 * MILLIS;
 
@@ -69,6 +70,23 @@ final class SteadyLoad {
 
   SteadyLoad entryBytes(int bytes) {
     entryBytes = bytes;
+    return this;
+  }
+
+  /** Shrinks the windows and the retention buffer, so that a shorter log fills them. */
+  SteadyLoad buffersDividedBy(int divisor) {
+    options =
+        new LinkOptions(
+            options.stripe(),
+            options.stripeBytes() / divisor,
+            options.phi(),
+            options.acks(),
+            options.sendWindowBytes() / divisor,
+            options.receiveWindowBytes() / divisor,
+            options.retentionBytes() / divisor,
+            options.ackInterval(),
+            options.minReorderWindow(),
+            options.maxReorderWindow());
     return this;
   }
 
@@ -99,7 +117,7 @@ final class SteadyLoad {
     int runLength = Math.max(1, (256 << 10) / entryBytes);
     NodeContext.Options nodes =
         new NodeContext.Options(5 * MILLIS, syncNanos, SECOND, 1 << 20, runLength, 0);
-    Setup setup = new Setup(Strategy.PICSOU, link, LinkOptions.defaults(), network, nodes, false);
+    Setup setup = new Setup(Strategy.PICSOU, link, options, network, nodes, false);
     List<Workload.Burst> bursts =
         IntStream.range(0, seconds * STEPS_PER_SECOND)
             .mapToObj(
@@ -158,6 +176,19 @@ final class SteadyLoad {
   /** Returns the lag of a receiver in seconds. */
   double lagAt(int receiver, int second) {
     return lags.get(second * STEPS_PER_SECOND)[receiver];
+  }
+
+  /** Returns the rate at which a receiver has delivered entries, as a fraction of the load. */
+  double speed(int receiver, int fromSecond, int toSecond) {
+    return 1 - (lagAt(receiver, toSecond) - lagAt(receiver, fromSecond)) / (toSecond - fromSecond);
+  }
+
+  /** Returns the lowest {@link #speed} in any five seconds of a period. */
+  double lowestSpeed(int receiver, int fromSecond, int toSecond) {
+    return IntStream.rangeClosed(fromSecond, toSecond - 5)
+        .mapToDouble(second -> speed(receiver, second, second + 5))
+        .min()
+        .orElseThrow();
   }
 
   /** Returns the entries that crossed in addition to one copy of each, in seconds of the load. */

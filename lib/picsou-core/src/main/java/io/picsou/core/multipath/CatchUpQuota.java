@@ -24,8 +24,8 @@ final class CatchUpQuota {
   private final CopyCounter sent = new CopyCounter();
   private long nextNanos = Long.MIN_VALUE;
 
-  private CatchUpQuota(Cluster receivers, int receiver, double share) {
-    this.mayBeByzantine = receivers.stake(receiver) < receivers.honestStake();
+  private CatchUpQuota(SenderSetup setup, int receiver, double share) {
+    this.mayBeByzantine = setup.mayBeByzantine(receiver);
     this.share = share;
   }
 
@@ -33,12 +33,12 @@ final class CatchUpQuota {
   static CatchUpQuota forSending(SenderSetup setup, int receiver) {
     Cluster senders = setup.link().sending();
     double share = (double) senders.stake(setup.self()) / senders.totalStake();
-    return new CatchUpQuota(setup.link().receiving(), receiver, share);
+    return new CatchUpQuota(setup, receiver, share);
   }
 
   /** Every sender reads and hashes all entries, also those that it never has to send. */
   static CatchUpQuota forReading(SenderSetup setup, int receiver) {
-    return new CatchUpQuota(setup.link().receiving(), receiver, 1);
+    return new CatchUpQuota(setup, receiver, 1);
   }
 
   void charge(Frame piece, long nowNanos) {

@@ -23,4 +23,8 @@ public record SenderSetup(
     return new StripeCutter(
         stripeVersion, stripes, after, stripe -> schedule.sender(stripe) == self);
   }
+
+  boolean mayBeByzantine(int receiver) {
+    return link.receiving().stake(receiver) < link.receiving().honestStake();
+  }
 }

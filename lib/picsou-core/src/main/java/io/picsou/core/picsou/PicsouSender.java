@@ -224,6 +224,7 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
             || !log.fits(run, options.sendWindowBytes())
             || forwarding.isFull()
             || paths.isFull()
+            || catchUps.delays(run, nowNanos)
             || isPaused();
     if (offerRefused) {
       return false;
@@ -322,7 +323,7 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
     forwarding.onAck(
         receiver, offerRefused || catchUps.isAnyRunning(), paths.minRttNanos(), nowNanos);
     feedback.onActiveSenders(receiver, message.activeSenders());
-    dispatcher.setPaused(isPaused());
+    dispatcher.setPaused(isPaused() || catchUps.isPacing(nowNanos));
     dispatcher.onAck(receiver, offerRefused, nowNanos);
     catchUps.onAck(receiver, nowNanos);
     int senders = link.sending().size();
@@ -419,7 +420,7 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
   public void tick(long nowNanos) {
     this.nowNanos = nowNanos;
     vouching.tick(nowNanos);
-    dispatcher.setPaused(isPaused());
+    dispatcher.setPaused(isPaused() || catchUps.isPacing(nowNanos));
     dispatcher.tick(offerRefused, nowNanos);
     catchUps.tick(nowNanos);
     if (probes.isDue(nowNanos)) {

@@ -42,6 +42,28 @@ class RollbackTest {
     assertThat(sender.quacked()).as("what was QUACKed").isEqualTo(LOG);
   }
 
+  @Test
+  void aRestartedReceiverIsServedAtOnceIfItsPeersAreDown() {
+    everybodyHasEverything();
+    for (int receiver = 0; receiver < 3; receiver++) {
+      sender.onDisconnected(receiver, now);
+    }
+    now += SOON;
+    has(2, 3);
+
+    assertThat(given(2)).startsWith(4L, 5L);
+  }
+
+  @Test
+  void aRestartedReceiverIsFirstLeftToPeersThatHaveItsEntries() {
+    everybodyHasEverything();
+    sender.onDisconnected(2, now);
+    now += SOON;
+    has(2, 3);
+
+    assertThat(given(2)).isEmpty();
+  }
+
   /** On an idle link a receiver reports once after its start, and then only when it is asked. */
   @Test
   void anIdleLinkProbesAReceiverThatReportsLess() {

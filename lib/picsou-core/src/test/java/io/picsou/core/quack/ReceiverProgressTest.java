@@ -38,6 +38,15 @@ class ReceiverProgressTest {
   }
 
   @Test
+  void onlyTheFirstAcknowledgmentOfANewConnectionMayBeLower() {
+    accepts(9, START);
+    receiver.onDisconnected(START + 1);
+    assertThat(accepts(4, START + 2)).isTrue();
+    assertThat(accepts(3, START + 3)).isFalse();
+    assertThat(receiver.ack().durable()).isEqualTo(4);
+  }
+
+  @Test
   void aClockJumpIsNotARollback() {
     accepts(9, START);
     accepts(4, START + 1);
