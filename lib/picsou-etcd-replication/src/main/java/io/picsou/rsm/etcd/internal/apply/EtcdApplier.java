@@ -109,6 +109,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   /** Whether another applier has moved the checkpoint since {@link #wasOvertaken} was called. */
   private boolean overtaken;
 
+  /** The {@link #progress} after this applier's last transaction with revisions. */
+  private long writtenProgress = UNKNOWN;
+
   /** The last entry whose steps this applier has left to another one, or 0. */
   private long yieldedSequence;
 
@@ -441,7 +444,10 @@ public final class EtcdApplier implements StandbyApplier.Shared {
         idleTimer.restart();
       }
       switch (outcome) {
-        case WRITTEN -> updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), lastAccepted);
+        case WRITTEN -> {
+          writtenProgress = progress();
+          updateApplied(SinkCheckpoint.sequence(writer.checkpoint()), lastAccepted);
+        }
         case MOVED -> onMoved();
         case REFUSED -> {} // The next check finds the foreign write, or the next request is
           // smaller.
@@ -550,6 +556,11 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     boolean result = overtaken;
     overtaken = false;
     return result;
+  }
+
+  @Override
+  public boolean wroteLast() {
+    return writtenProgress == progress();
   }
 
   @Override

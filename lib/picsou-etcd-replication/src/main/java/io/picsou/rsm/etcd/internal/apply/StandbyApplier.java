@@ -49,6 +49,11 @@ public final class StandbyApplier implements EntryApplier {
     /** Returns whether another applier has advanced the checkpoint since the last call. */
     boolean wasOvertaken();
 
+    /** Returns whether the last checkpoint that this applier has seen is one that it wrote. */
+    default boolean wroteLast() {
+      return false;
+    }
+
     /** Returns a number that changes with every transaction, even with one step of an entry. */
     long progress();
 
@@ -87,6 +92,9 @@ public final class StandbyApplier implements EntryApplier {
   private long probationEndNanos;
 
   private long slowUntilNanos;
+
+  /** Whether this applier has stayed active although it was overtaken. */
+  private boolean hasStayedActive;
 
   /** Whether the last frame that this applier got as a standby changes any key. */
   private boolean awaitsChanges = true;
@@ -186,8 +194,19 @@ public final class StandbyApplier implements EntryApplier {
     }
   }
 
+  /**
+   * An applier that was overtaken, but has then written further entries, makes the others stand by.
+   * It stays active, or none would write until a takeover. It does so only once, so that two
+   * appliers cannot keep overtaking each other.
+   */
   private void standByIfOvertaken() {
-    if (applier.wasOvertaken() && active) {
+    if (!applier.wasOvertaken() || !active) {
+      return;
+    }
+    if (applier.wroteLast() && !hasStayedActive) {
+      hasStayedActive = true;
+    } else {
+      hasStayedActive = false;
       log("Another replica applies the log, up to entry {}; standing by", applier.applied());
       active = false;
       observedProgress = applier.progress();

@@ -9,6 +9,7 @@ import io.picsou.rsm.UnansweredException;
 import java.time.Duration;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 
 /** Several replicas apply one log to one target. */
@@ -30,6 +31,7 @@ class StandbyApplierTest {
     private boolean overtaken;
     private long seenSteps;
     private long yielded;
+    private boolean wroteLast;
 
     @Override
     public long applied() {
@@ -43,8 +45,14 @@ class StandbyApplierTest {
       }
       transactions++;
       overtaken |= checkpoint != applied;
-      checkpoint = checkpoint == applied ? run.last() : checkpoint;
+      wroteLast = checkpoint < run.last();
+      checkpoint = Math.max(checkpoint, run.last());
       applied = checkpoint;
+    }
+
+    @Override
+    public boolean wroteLast() {
+      return wroteLast;
     }
 
     @Override
@@ -122,6 +130,36 @@ class StandbyApplierTest {
     second.apply(entry(2));
     assertThatThrownBy(() -> second.apply(entry(3))).isInstanceOf(UnansweredException.class);
     assertThat(transactions).isEqualTo(3);
+  }
+
+  private static Frame entries(long first, long last) {
+    return Frame.of(
+        LongStream.rangeClosed(first, last).mapToObj(k -> Entry.of(k, new byte[64])).toList());
+  }
+
+  @Test
+  void theReplicaThatHasWrittenLastStaysActive() throws InterruptedException {
+    StandbyApplier first = replica(0);
+    StandbyApplier second = replica(1);
+    first.apply(entry(1));
+    second.apply(entries(1, 2));
+    first.apply(entry(2));
+
+    assertThatThrownBy(() -> first.apply(entry(3))).isInstanceOf(UnansweredException.class);
+    second.apply(entry(3));
+    assertThat(checkpoint).isEqualTo(3);
+  }
+
+  @Test
+  void replicasDoNotKeepOvertakingEachOther() throws InterruptedException {
+    StandbyApplier first = replica(0);
+    StandbyApplier second = replica(1);
+    first.apply(entry(1));
+    second.apply(entries(1, 2));
+    first.apply(entries(2, 3));
+    second.apply(entries(3, 4));
+
+    assertThatThrownBy(() -> second.apply(entry(5))).isInstanceOf(UnansweredException.class);
   }
 
   @Test
