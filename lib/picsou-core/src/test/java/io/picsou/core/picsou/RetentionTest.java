@@ -74,6 +74,7 @@ class RetentionTest {
     PicsouSender restarted = new PicsouSender(Fixtures.link(1, 3), 0, Fixtures.options(4, 64), 900);
     long now = 0;
     for (; now <= Backfill.START_DELAY_NANOS; now += 100_000_000) {
+      has(restarted, 0, 900, now);
       has(restarted, 1, 0, now);
       has(restarted, 2, 500, now);
     }
