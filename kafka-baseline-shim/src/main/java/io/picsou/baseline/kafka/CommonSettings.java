@@ -101,7 +101,7 @@ final class CommonSettings {
             2,
             atLeast(1),
             Importance.MEDIUM,
-            "min.insync.replicas of a topic that is created.")
+            "min.insync.replicas of a topic that is created. It is lowered to the replication factor.")
         .define(
             MAX_MESSAGE,
             Type.INT,
@@ -182,7 +182,7 @@ final class CommonSettings {
   /** Returns the configuration for a new topic. Time-based retention is disabled. */
   Map<String, String> topicConfigs() {
     return Map.of(
-        "min.insync.replicas", "" + config.getInt(MIN_ISR),
+        "min.insync.replicas", "" + Math.min(config.getInt(MIN_ISR), config.getInt(REPLICATION)),
         "max.message.bytes", "" + config.getInt(MAX_MESSAGE),
         "cleanup.policy", "delete",
         "retention.ms", "-1",

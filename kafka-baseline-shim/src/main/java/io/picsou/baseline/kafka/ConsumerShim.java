@@ -63,6 +63,11 @@ public final class ConsumerShim implements AutoCloseable {
     return reader.counters();
   }
 
+  /** Returns the time from the first write until the last one was durable, ignoring heartbeats. */
+  public Duration transferTime() {
+    return reader.transferTime();
+  }
+
   /** Returns a number that changes with the progress of all entries except heartbeats of etcd. */
   public long activity() {
     return reader.activity();

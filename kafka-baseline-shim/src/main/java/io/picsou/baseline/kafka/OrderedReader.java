@@ -34,6 +34,8 @@ final class OrderedReader {
   private long receivedEntries;
   private long receivedBytes;
   private final long startAfter;
+  private long firstWriteNanos;
+  private volatile long transferNanos;
   private volatile ConsumerCounters counters;
 
   OrderedReader(
@@ -81,6 +83,9 @@ final class OrderedReader {
       accept(record);
     }
     for (Frame frame = buffer.next(); frame != null; frame = buffer.next()) {
+      if (log.lastActive() == 0) {
+        firstWriteNanos = System.nanoTime();
+      }
       log.add(frame, System.nanoTime());
       target.apply(frame);
     }
@@ -197,6 +202,9 @@ final class OrderedReader {
   }
 
   private void updateCounters() {
+    if (counters != null && counters.applied() < Math.min(target.applied(), log.lastActive())) {
+      transferNanos = System.nanoTime() - firstWriteNanos;
+    }
     counters =
         new ConsumerCounters(
             receivedEntries,
@@ -210,6 +218,10 @@ final class OrderedReader {
 
   ConsumerCounters counters() {
     return counters;
+  }
+
+  Duration transferTime() {
+    return Duration.ofNanos(transferNanos);
   }
 
   long activity() {

@@ -60,11 +60,17 @@ public final class ProducerShim implements AutoCloseable {
     Map<Integer, Long> published = lastSequences(common, settings.replica());
     CommittedLogReader reader = source.open(Collections.min(published.values()));
     Producer<byte[], byte[]> producer = new KafkaProducer<>(settings.client());
-    Publisher publisher =
-        new Publisher(producer, reader, common, published, maxMessage - RECORD_OVERHEAD_BYTES);
-    ProducerShim shim = new ProducerShim(settings, producer, reader, publisher);
-    shim.thread.start();
-    return shim;
+    try {
+      Publisher publisher =
+          new Publisher(producer, reader, common, published, maxMessage - RECORD_OVERHEAD_BYTES);
+      ProducerShim shim = new ProducerShim(settings, producer, reader, publisher);
+      shim.thread.start();
+      return shim;
+    } catch (RuntimeException e) {
+      producer.close(Duration.ZERO);
+      reader.close();
+      throw e;
+    }
   }
 
   private static Map<Integer, Long> lastSequences(CommonSettings common, int replica) {
@@ -87,6 +93,11 @@ public final class ProducerShim implements AutoCloseable {
     return publisher.counters();
   }
 
+  /** Returns the time from the first send to the last acknowledgment, ignoring heartbeats. */
+  public Duration transferTime() {
+    return publisher.transferTime();
+  }
+
   /** Returns the bytes that the Kafka producer has sent, including protocol overhead. */
   public long bytesSent() {
     return ClientBytes.sent(producer.metrics());
@@ -99,7 +110,7 @@ public final class ProducerShim implements AutoCloseable {
 
   /**
    * Returns true if Kafka has acknowledged all entries that were sent, apart from heartbeats of
-   * etcd at their end.
+   * etcd at their end. A text log must also have been read to its end.
    */
   public boolean drained() {
     return publisher.drained();
@@ -119,6 +130,9 @@ public final class ProducerShim implements AutoCloseable {
     producer.close(thread.failure() == null ? STOP_TIMEOUT : Duration.ZERO);
     if (thread.failure() == null && publisher.failure() != null) {
       throw publisher.failure();
+    }
+    if (thread.failure() == null) {
+      publisher.finish();
     }
   }
 

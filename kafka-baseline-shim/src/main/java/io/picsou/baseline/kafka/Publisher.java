@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicLongArray;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerRecord;
@@ -40,7 +41,15 @@ final class Publisher {
   private volatile long read;
   private final AtomicLong sentEntries = new AtomicLong();
   private final AtomicLong sentBytes = new AtomicLong();
-  private final AtomicLong acked = new AtomicLong();
+
+  /** The last acknowledged entry in each partition. */
+  private final AtomicLongArray acked;
+
+  /** This is null unless the log is rotated. */
+  private final RotationOffsets offsets;
+
+  private volatile long firstSendNanos;
+  private volatile long transferNanos;
   private volatile long lastResponseNanos = System.nanoTime();
   private volatile ShimException failure;
   private final LogActivity log = new LogActivity();
@@ -69,7 +78,12 @@ final class Publisher {
     this.partitions = settings.partitions();
     this.maxEntryBytes = maxEntryBytes;
     this.read = Collections.min(published.values());
-    this.acked.set(Collections.max(published.values()));
+    this.acked = new AtomicLongArray(partitions.count());
+    published.forEach(acked::set);
+    this.offsets = reader instanceof TextLogReader text ? text.offsets() : null;
+    if (offsets != null) {
+      offsets.begin(publishedThrough(), Collections.max(published.values()) > 0);
+    }
   }
 
   /**
@@ -81,8 +95,14 @@ final class Publisher {
   boolean step(Duration wait) throws InterruptedException {
     Frame frame = reader.read(READ_BYTES, wait);
     check();
+    if (offsets != null) {
+      offsets.acknowledge(publishedThrough());
+    }
     if (frame == null) {
       return false;
+    }
+    if (sentChanges.get() == 0) {
+      firstSendNanos = System.nanoTime();
     }
     boolean active = log.add(frame, System.nanoTime());
     ByteBuffer bytes = frame.bytes();
@@ -100,6 +120,22 @@ final class Publisher {
     }
     read = frame.last();
     return true;
+  }
+
+  /** Returns the entry up to which the topic has this sender's whole share. */
+  private long publishedThrough() {
+    return published.keySet().stream()
+        .mapToLong(each -> partitions.firstAfter(each, acked.get(each)) - 1)
+        .min()
+        .orElseThrow();
+  }
+
+  /** Stores the final offset of a rotated log. */
+  void finish() {
+    if (offsets != null) {
+      offsets.acknowledge(publishedThrough());
+      offsets.flush();
+    }
   }
 
   /** Fails if a send has failed, or nothing has been acknowledged for too long. */
@@ -155,13 +191,15 @@ final class Publisher {
     @Override
     public void onCompletion(RecordMetadata metadata, Exception problem) {
       if (problem == null) {
-        acked.accumulateAndGet(sequence, Math::max);
+        long now = System.nanoTime();
+        acked.set(partitions.of(sequence), sequence);
         if (!pendingHeartbeats.remove(sequence)) {
+          transferNanos = now - firstSendNanos;
           ackedChanges.incrementAndGet();
         }
         ackedEntries.incrementAndGet();
         ackedBytes.addAndGet(size);
-        lastResponseNanos = System.nanoTime();
+        lastResponseNanos = now;
       } else if (failure == null) {
         failure =
             new ShimException(
@@ -186,7 +224,11 @@ final class Publisher {
         sentBytes.get(),
         ackedEntries.get(),
         ackedBytes.get(),
-        acked.get());
+        published.keySet().stream().mapToLong(acked::get).max().orElseThrow());
+  }
+
+  Duration transferTime() {
+    return Duration.ofNanos(transferNanos);
   }
 
   /** Why a send has failed, or null. */
@@ -195,6 +237,9 @@ final class Publisher {
   }
 
   boolean drained() {
+    if (reader instanceof TextLogReader text && !text.isAtEnd()) {
+      return false;
+    }
     return ackedChanges.get() == sentChanges.get()
         && pendingHeartbeats.floor(log.lastActive()) == null;
   }

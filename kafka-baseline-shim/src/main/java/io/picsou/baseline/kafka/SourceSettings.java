@@ -8,6 +8,8 @@ import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import io.picsou.rsm.file.FileConfig;
 import io.picsou.rsm.file.FileLogReader;
 import io.picsou.rsm.generator.GeneratorReader;
+import io.picsou.rsm.internal.RotatedPattern;
+import java.nio.file.Path;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -22,6 +24,7 @@ final class SourceSettings {
   static final String SOURCE = "source";
   static final String PAYLOAD_BYTES = "generator.payload.bytes";
   static final String ENTRIES = "generator.entries";
+  static final String OFFSETS = "offsets.file";
 
   private static final String NONE = "none";
   private static final String FILE = "file";
@@ -39,18 +42,30 @@ final class SourceSettings {
         ValidString.in(NONE, FILE, GENERATOR, ETCD),
         Importance.HIGH,
         "The source of the log: a log file, an etcd member, or a generator that produces"
-            + " entries as fast as they are read. Configure it with file.path, etcd.* or"
+            + " entries as fast as they are read. Configure it with file.*, etcd.* or"
             + " generator.*.");
+    // These are valid with every source, so that one override adapts the example to another log.
+    defineGenerator(def);
     return switch (settings.getOrDefault(SOURCE, NONE)) {
-      case FILE -> FileConfig.define(def);
+      case FILE -> defineFile(def);
       case ETCD -> EtcdConfig.defineReader(EtcdConfig.defineConnection(def));
-      case GENERATOR -> defineGenerator(def);
       default -> def;
     };
   }
 
-  private static ConfigDef defineGenerator(ConfigDef def) {
+  private static ConfigDef defineFile(ConfigDef def) {
+    FileConfig.readerSettings().configKeys().values().forEach(def::define);
     return def.define(
+        OFFSETS,
+        Type.STRING,
+        "",
+        Importance.LOW,
+        "The file that stores this sender's position in a rotated log. If empty, it is"
+            + " TOPIC-REPLICA.offsets in the working directory.");
+  }
+
+  private static void defineGenerator(ConfigDef def) {
+    def.define(
             PAYLOAD_BYTES,
             Type.INT,
             100,
@@ -68,12 +83,40 @@ final class SourceSettings {
 
   static LogSource source(AbstractConfig config) {
     return switch (config.getString(SOURCE)) {
-      case FILE -> after -> FileLogReader.openDurable(new FileConfig(config).path(), after);
+      case FILE -> file(config);
       case ETCD -> after -> EtcdLogReader.open(new EtcdConfig(config), after, null);
       case GENERATOR ->
           after ->
               GeneratorReader.open(config.getInt(PAYLOAD_BYTES), after, config.getLong(ENTRIES));
       default -> throw new ConfigException(SOURCE, NONE, "choose file, generator or etcd");
     };
+  }
+
+  private static LogSource file(AbstractConfig config) {
+    FileConfig.checkReader(config);
+    FileConfig file = new FileConfig(config);
+    if (config.getString(FileConfig.FORMAT).equals("records")) {
+      // Unlike a connector, this reader refuses to skip trimmed entries, which consumers need.
+      return after -> FileLogReader.openDurable(file.path(), after);
+    }
+    String pattern = config.getString(RotatedPattern.SETTING);
+    if (pattern.isEmpty()) {
+      return after -> new TextLogReader(file, after, null);
+    }
+    RotatedPattern.findMistake(pattern, config.getString(FileConfig.PATH), false)
+        .ifPresent(
+            mistake -> {
+              throw new ConfigException(RotatedPattern.SETTING, pattern, mistake);
+            });
+    String name = config.getString(OFFSETS);
+    if (name.isEmpty()) {
+      name =
+          config.getString(CommonSettings.TOPIC)
+              + "-"
+              + config.getInt(ProducerSettings.REPLICA)
+              + ".offsets";
+    }
+    Path offsets = Path.of(name);
+    return after -> new TextLogReader(file, after, new RotationOffsets(offsets));
   }
 }

@@ -3,7 +3,6 @@ package io.picsou.baseline.kafka;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
-import io.picsou.rsm.file.FileApplier;
 import io.picsou.rsm.file.FileConfig;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -35,9 +34,12 @@ final class TargetSettings {
         ValidString.in(NONE, FILE, COUNT, ETCD),
         Importance.HIGH,
         "The target of the log: a log file, an etcd cluster, or a counter that discards the"
-            + " entries. Configure it with file.path, or with etcd.* and rsm.id.");
+            + " entries. Configure it with file.*, or with etcd.* and rsm.id.");
     return switch (settings.getOrDefault(TARGET, NONE)) {
-      case FILE -> FileConfig.define(def);
+      case FILE -> {
+        FileConfig.applierSettings().configKeys().values().forEach(def::define);
+        yield def;
+      }
       case ETCD -> defineEtcd(def);
       default -> def;
     };
@@ -57,7 +59,7 @@ final class TargetSettings {
   static EntryApplier open(ConsumerSettings settings, AbstractConfig config)
       throws InterruptedException {
     return switch (config.getString(TARGET)) {
-      case FILE -> FileApplier.open(new FileConfig(config).path());
+      case FILE -> new FileConfig(config).openApplier();
       case ETCD -> EtcdApplier.open(new EtcdConfig(config), config.getString(RSM));
       case COUNT -> new CallbackTarget(CommittedPosition.read(settings), run -> {});
       default -> throw new ConfigException(TARGET, NONE, "choose file, etcd or count");

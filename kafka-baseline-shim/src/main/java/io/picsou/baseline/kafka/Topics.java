@@ -15,6 +15,7 @@ import org.apache.kafka.clients.admin.TopicDescription;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.errors.InvalidReplicationFactorException;
 import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.slf4j.Logger;
@@ -108,6 +109,12 @@ final class Topics implements AutoCloseable {
       get(admin.createTopics(List.of(wanted.configs(settings.topicConfigs()))).all());
       LOG.info("created topic {}", wanted);
     } catch (ExecutionException e) {
+      if (e.getCause() instanceof InvalidReplicationFactorException) {
+        throw new ShimException(
+            "topic %s cannot be created with %s=%d; set it to at most the number of brokers"
+                .formatted(topic, CommonSettings.REPLICATION, settings.replication()),
+            e.getCause());
+      }
       if (!(e.getCause() instanceof TopicExistsException)) {
         throw refused("be created", e);
       }

@@ -62,6 +62,19 @@ class OrderedReaderTest {
   }
 
   @Test
+  void idlePollsDoNotCountAsTransferTime() throws InterruptedException {
+    OrderedReader reader = reader(0, Map.of("flush.interval.ms", "0"));
+    reader.step(Duration.ZERO);
+    record(ZERO, 0, 1);
+    long start = System.nanoTime();
+    reader.step(Duration.ZERO);
+    Duration busy = Duration.ofNanos(System.nanoTime() - start);
+    reader.step(Duration.ZERO);
+    reader.finish();
+    assertThat(reader.transferTime()).isPositive().isLessThanOrEqualTo(busy);
+  }
+
+  @Test
   void resumesAfterTheLastEntryInTheTarget() {
     reader(5, Map.of());
     assertThat(consumer.position(ZERO)).isEqualTo(3);

@@ -3,6 +3,7 @@ package io.picsou.baseline.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.rsm.file.FileLogReader;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.common.config.ConfigException;
@@ -60,6 +61,21 @@ class SettingsTest {
         .hasMessageContaining("batch.byte");
     assertThatThrownBy(() -> ProducerSettings.of(with("source", "generator", "file.path", "x")))
         .hasMessageContaining("file.path");
+  }
+
+  @Test
+  void theGeneratorsSettingsMayStayWithAnotherSource() {
+    Map<String, String> settings =
+        with("generator.entries", "1", "source", "file", "file.path", "x");
+    try (var reader = ProducerSettings.of(settings).source().open(0)) {
+      assertThat(reader).isInstanceOf(FileLogReader.class);
+    }
+  }
+
+  @Test
+  void aTopicNeedsNoMoreInSyncReplicasThanItHas() {
+    assertThat(ProducerSettings.of(with("topic.replication.factor", "1")).common().topicConfigs())
+        .containsEntry("min.insync.replicas", "1");
   }
 
   @Test

@@ -52,7 +52,7 @@ public final class LocalKafka implements AutoCloseable {
       throws IOException, InterruptedException {
     if (!Files.isDirectory(options.libs())) {
       throw new IOException(
-          "no Kafka broker in %s: run `mvn -pl integration-tests/kafka-dist package`, or set %s"
+          "no Kafka broker in %s: set KAFKA_HOME for a release archive, or the system property %s"
               .formatted(options.libs(), LocalKafkaOptions.LIBS));
     }
     LocalKafka cluster = new LocalKafka(options);
