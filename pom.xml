@@ -46,6 +46,7 @@
     <module>integration-tests/kafka-newest</module>
     <module>integration-tests/foreign-libs</module>
     <module>tools/picsou-bench</module>
+    <module>tools/picsou-dist</module>
     <module>integration-tests</module>
   </modules>
 

@@ -95,6 +95,19 @@
     </dependency>
     <dependency>
       <groupId>io.picsou</groupId>
+      <artifactId>picsou-dist</artifactId>
+      <version>${project.version}</version>
+      <type>pom</type>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.picsou</groupId>
       <artifactId>foreign-libs</artifactId>
       <version>${project.version}</version>
       <type>pom</type>

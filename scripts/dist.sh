@@ -32,7 +32,7 @@ pack() {
 }
 
 tar=$(command -v gtar || echo tar)
-class_path=tools/picsou-cli/target/class-path
+class_path=tools/picsou-dist/target/class-path
 [ -f "$class_path" ] || die "there is no build; run make dist"
 version=$(property revision)
 name=picsou-$version
@@ -44,10 +44,10 @@ fi
 [ ! -e "$dist" ] || die "$dist exists already"
 mkdir -p "$dist/$name/lib" "$dist/$name/plugins"
 IFS=: read -ra jars <<<"$(<"$class_path")"
-cp "tools/picsou-cli/target/picsou-cli-$version.jar" "${jars[@]}" "$dist/$name/lib/"
+cp "${jars[@]}" "$dist/$name/lib/"
 cp -r picsou LICENSE NOTICE README.md CHANGELOG.md CONTRIBUTING.md SECURITY.md docs examples "$dist/$name/"
 rm -rf "$dist/$name/examples/ratis/target"
-collect_sbom tools/picsou-cli "$name"
+collect_sbom tools/picsou-dist "$name"
 [ ! -f "$dist/$name.cdx.json" ] || cp "$dist/$name.cdx.json" "$dist/$name/sbom.cdx.json"
 for module in picsou-connect-source picsou-connect-sink; do
   cp "$module/target/$module-$version-plugin.zip" "$dist/"

@@ -13,26 +13,10 @@
   <description>The picsou command: mirror, connect, run, status, log, demo, sim and shim.</description>
 
   <properties>
-    <!-- The command ships the newest client. The benchmarks run it with the older one, which matches their brokers. -->
+    <!-- The command ships the newest client. In a checkout, the benchmarks run it with the older one, which matches their brokers. -->
     <kafka.version>${kafka.newest.version}</kafka.version>
     <skipTests>${skip.tools}</skipTests>
   </properties>
-
-  <dependencyManagement>
-    <dependencies>
-      <!-- The codecs of Kafka's client. Only the command ships them, so test workers keep the versions of their Kafka. -->
-      <dependency>
-        <groupId>at.yawk.lz4</groupId>
-        <artifactId>lz4-java</artifactId>
-        <version>${lz4.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.xerial.snappy</groupId>
-        <artifactId>snappy-java</artifactId>
-        <version>${snappy.version}</version>
-      </dependency>
-    </dependencies>
-  </dependencyManagement>
 
   <dependencies>
     <dependency>
@@ -178,10 +162,6 @@
             </configuration>
           </execution>
         </executions>
-      </plugin>
-      <plugin>
-        <groupId>org.cyclonedx</groupId>
-        <artifactId>cyclonedx-maven-plugin</artifactId>
       </plugin>
     </plugins>
   </build>

@@ -53,7 +53,7 @@ final class CommandsDoc {
       <!-- Generated from the commands' definitions by `make docs`. Do not edit. -->
 
       These commands run the [simulator](../design/simulator.md), the [Kafka baseline](../kafka-baseline.md) and the [benchmarks](../benchmark-method.md).
-      `picsou COMMAND --help` lists their options. The benchmark commands exist only in a checkout. [Commands](commands.md) describes all others.
+      `picsou COMMAND --help` lists their options. [Commands](commands.md) describes all others.
 
       """;
 

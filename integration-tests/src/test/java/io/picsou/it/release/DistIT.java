@@ -183,11 +183,12 @@ class DistIT {
         .hasSameBinaryContentAs(TestFiles.only(newest, "kafka-clients-*"));
   }
 
-  /** Returns the module that an SBOM describes, and its libraries. */
+  /** Returns the module that an SBOM describes, unless it has no jar, and its libraries. */
   private static Stream<JsonNode> components(Path file) throws IOException {
     JsonNode sbom = new ObjectMapper().readTree(file.toFile());
     return Stream.concat(
-        Stream.of(sbom.at("/metadata/component")), sbom.path("components").valueStream());
+            Stream.of(sbom.at("/metadata/component")), sbom.path("components").valueStream())
+        .filter(component -> !component.path("purl").asText().endsWith("type=pom"));
   }
 
   private static String jarName(JsonNode component) {

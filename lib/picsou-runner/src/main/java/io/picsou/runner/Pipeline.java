@@ -48,6 +48,7 @@ public final class Pipeline implements AutoCloseable {
   private final List<SourceWorker> sources = new ArrayList<>();
   private final List<SinkWorker> sinks = new ArrayList<>();
   private final OffsetCommitter committer;
+  private final TransferTimer timer = new TransferTimer();
   private final Consumer<Failure> onFailure;
   private final List<Failure> failures = new CopyOnWriteArrayList<>();
   private final CountDownLatch ended = new CountDownLatch(1);
@@ -96,7 +97,7 @@ public final class Pipeline implements AutoCloseable {
     if (checked.isSink()) {
       Plugin<SinkTask> plugin = PluginLoader.start(checked, SinkTask.class, offsets);
       SinkWorker sink =
-          new SinkWorker(plugin, options.commitInterval(), committer::wake, this::fail);
+          new SinkWorker(plugin, options.commitInterval(), committer::wake, timer, this::fail);
       checked
           .topics()
           .forEach(name -> sink.subscribe(topics.computeIfAbsent(name, this::newTopic)));
@@ -181,6 +182,19 @@ public final class Pipeline implements AutoCloseable {
               sink.name(), sink.state(), sink.putRecords(), sink.confirmedRecords()));
     }
     return progress;
+  }
+
+  /** Returns the most entries that one sink has confirmed since the start. */
+  public long transferredEntries() {
+    return sinks.stream().mapToLong(SinkWorker::confirmedRecords).max().orElse(0);
+  }
+
+  /**
+   * Returns the time from the first record that a sink took to the last confirmation, ignoring
+   * heartbeats.
+   */
+  public Duration transferTime() {
+    return timer.elapsed();
   }
 
   /** Returns a number that changes with the {@link #progress} of all records except heartbeats. */

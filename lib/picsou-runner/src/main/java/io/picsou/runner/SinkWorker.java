@@ -32,6 +32,7 @@ final class SinkWorker extends Worker {
   private final Map<TopicPartition, Subscription> subscriptions = new LinkedHashMap<>();
   private final long commitNanos;
   private final Runnable onConfirmed;
+  private final TransferTimer timer;
   private final RetryBackoff putRetries;
   private final RetryBackoff commitRetries;
   private SinkContext context;
@@ -43,12 +44,14 @@ final class SinkWorker extends Worker {
       Plugin<SinkTask> plugin,
       Duration commitInterval,
       Runnable onConfirmed,
+      TransferTimer timer,
       BiConsumer<String, Throwable> onFailure) {
     super(plugin.name(), onFailure);
     this.task = plugin.task();
     this.taskSettings = Placement.embedded(plugin.taskSettings());
     this.commitNanos = commitInterval.toNanos();
     this.onConfirmed = onConfirmed;
+    this.timer = timer;
     this.putRetries = new RetryBackoff(plugin.name());
     this.commitRetries = new RetryBackoff(plugin.name());
   }
@@ -127,6 +130,9 @@ final class SinkWorker extends Worker {
     for (Subscription subscription : subscriptions.values()) {
       if (!context.paused(subscription.topic().partition())) {
         List<SinkRecord> records = subscription.read();
+        if (!records.isEmpty() && subscription.position() < subscription.topic().end()) {
+          timer.onPut();
+        }
         found |= !records.isEmpty();
         moved |= !records.isEmpty() && put(records);
       }
@@ -184,6 +190,10 @@ final class SinkWorker extends Worker {
       if (subscription != null) {
         long offset = Math.min(entry.getValue().offset(), subscription.position());
         confirmed.addAndGet(subscription.topic().count(subscription.confirmed(), offset));
+        // Only heartbeats follow the end of a topic, and they do not extend the time.
+        if (subscription.confirmed() < Math.min(offset, subscription.topic().end())) {
+          timer.onConfirmed();
+        }
         advanced |= subscription.confirm(offset);
       }
     }

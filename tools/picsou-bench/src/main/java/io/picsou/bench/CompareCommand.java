@@ -11,6 +11,7 @@ import io.picsou.bench.compare.Comparison;
 import io.picsou.bench.net.ControlNamespace;
 import io.picsou.bench.replica.ReplicaHost;
 import io.picsou.cli.process.Interruption;
+import io.picsou.cli.process.KafkaLibs;
 import io.picsou.cli.process.Progress;
 import io.picsou.cli.process.TemporaryFiles;
 import java.io.IOException;
@@ -67,6 +68,8 @@ final class CompareCommand implements Callable<Integer> {
               + " temporary directory")
   private Path data;
 
+  @Mixin private KafkaLibs kafkaLibs;
+
   @Spec private CommandSpec spec;
 
   @Override
@@ -76,6 +79,9 @@ final class CompareCommand implements Callable<Integer> {
       options = arguments.options();
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage(), e);
+    }
+    if (options.startsBrokers()) {
+      kafkaLibs.select();
     }
     if (options.needsControlNamespace() && !ControlNamespace.isEntered()) {
       return BenchCommand.runInControlNamespace(spec);

@@ -3,7 +3,6 @@ package io.picsou.cli;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
-import io.picsou.baseline.kafka.local.LocalKafkaOptions;
 import io.picsou.cli.demo.Demo;
 import io.picsou.cli.demo.DemoOptions;
 import io.picsou.cli.demo.DemoReport;
@@ -13,6 +12,7 @@ import io.picsou.cli.demo.etcd.Installation;
 import io.picsou.cli.page.DemoPage;
 import io.picsou.cli.process.ErrorReport;
 import io.picsou.cli.process.Interruption;
+import io.picsou.cli.process.KafkaLibs;
 import io.picsou.cli.process.Progress;
 import io.picsou.cli.process.TemporaryFiles;
 import java.io.IOException;
@@ -27,6 +27,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ParameterException;
@@ -62,14 +63,7 @@ final class DemoCommand implements Callable<Integer> {
       description = "With --etcd: only start the pair, and leave both sites running until Ctrl-C.")
   private boolean stay;
 
-  @Option(
-      names = "--kafka-libs",
-      paramLabel = "DIR",
-      defaultValue = "${sys:" + LocalKafkaOptions.LIBS + "}",
-      description =
-          "With --etcd: the libs directory of a Kafka installation. By default, a checkout of the"
-              + " sources downloads the jars, and a release archive uses those in KAFKA_HOME.")
-  private Path kafkaLibs;
+  @Mixin private KafkaLibs kafkaLibs;
 
   @Option(
       names = "--entries",
@@ -149,7 +143,7 @@ final class DemoCommand implements Callable<Integer> {
           "--json");
       return Interruption.guard(this::runEtcd);
     }
-    refuse("needs --etcd", "--stay", "--kafka-libs");
+    refuse("needs --etcd", "--stay");
     if (page != null && !Files.isDirectory(page.toAbsolutePath().getParent())) {
       throw new ParameterException(
           spec.commandLine(), "--page: there is no directory for " + page.toAbsolutePath());
@@ -157,7 +151,12 @@ final class DemoCommand implements Callable<Integer> {
     if (compare && headToHead().isEmpty()) {
       throw new ParameterException(
           spec.commandLine(),
-          "--compare needs picsou-bench; run it from a checkout of the sources");
+          "--compare needs picsou-bench; start the demo with the picsou script");
+    }
+    if (compare) {
+      kafkaLibs.select();
+    } else {
+      refuse("needs --etcd or --compare", "--kafka-libs");
     }
     return Interruption.guard(this::run);
   }
@@ -183,7 +182,7 @@ final class DemoCommand implements Callable<Integer> {
           spec.commandLine(),
           "--keep: " + keepDirectory.toAbsolutePath() + " must not contain a comma or a colon");
     }
-    Installation installation = Installation.find(kafkaLibs);
+    Installation installation = Installation.find(kafkaLibs.directory());
     var options = new EtcdDemo.Options(createDirectory().toRealPath(), keep, stay, limit());
     return new EtcdDemo(
             installation, options, spec.commandLine().getOut(), spec.commandLine().getErr())

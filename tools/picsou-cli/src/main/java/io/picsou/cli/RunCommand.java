@@ -4,6 +4,7 @@ import io.picsou.cli.process.ErrorReport;
 import io.picsou.cli.process.Interruption;
 import io.picsou.cli.process.SettingWarnings;
 import io.picsou.cli.process.StopConditions;
+import io.picsou.cli.process.TransferSummary;
 import io.picsou.runner.ConnectorFile;
 import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.runner.Pipeline;
@@ -11,11 +12,16 @@ import io.picsou.runner.PipelineOptions;
 import io.picsou.runner.StatisticsFile;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
+import javax.management.JMException;
+import javax.management.JMRuntimeException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
 import org.apache.kafka.common.KafkaException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -80,9 +86,15 @@ final class RunCommand implements Callable<Integer> {
 
   private int run(Interruption interruption) throws InterruptedException {
     Pipeline pipeline = Pipeline.start(read(), options(), this::report);
+    long crossedBytes;
     try (pipeline) {
       waitFor(pipeline, interruption);
+      // A process with both ends of a link sees each byte twice.
+      crossedBytes = Math.max(linkBytes("sender"), linkBytes("receiver"));
     }
+    say(
+        new TransferSummary(pipeline.transferredEntries(), pipeline.transferTime(), crossedBytes)
+            .line());
     List<String> failed =
         pipeline.failures().stream().map(Pipeline.Failure::connector).distinct().toList();
     if (stop.stuck() != null) {
@@ -92,6 +104,22 @@ final class RunCommand implements Callable<Integer> {
       say("these connectors have failed, for the reasons above: " + String.join(", ", failed));
     }
     return failed.isEmpty() && stop.stuck() == null ? ExitCode.OK : ExitCode.SOFTWARE;
+  }
+
+  /** Returns the bytes between the clusters, as the running endpoints of one type count them. */
+  private static long linkBytes(String type) {
+    MBeanServer server = ManagementFactory.getPlatformMBeanServer();
+    long bytes = 0;
+    for (ObjectName name : server.queryNames(null, null)) {
+      if (name.getDomain().equals("io.picsou") && type.equals(name.getKeyProperty("type"))) {
+        try {
+          bytes += (Long) server.getAttribute(name, "BytesAfterCompression");
+        } catch (JMException | JMRuntimeException e) {
+          // The endpoint has stopped since the query, and its task reports why.
+        }
+      }
+    }
+    return bytes;
   }
 
   private void report(Pipeline.Failure failure) {

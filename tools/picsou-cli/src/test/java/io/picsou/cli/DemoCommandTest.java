@@ -9,6 +9,7 @@ class DemoCommandTest {
   @ParameterizedTest
   @CsvSource({
     "demo --stay, --stay needs --etcd",
+    "demo --kafka-libs=src, --kafka-libs needs --etcd or --compare",
     "demo --etcd --json, --json does not apply to --etcd",
     "demo --etcd --limit=0, --limit must be at least 1",
     "demo --etcd --keep=a:b, must not contain a comma or a colon",

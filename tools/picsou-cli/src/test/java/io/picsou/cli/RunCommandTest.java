@@ -63,6 +63,9 @@ class RunCommandTest {
     assertThat(StatisticsFile.read(statistics).connectors())
         .allSatisfy(connector -> assertThat(connector.confirmed()).isEqualTo(100))
         .hasSize(2);
+    assertThat(err.toString())
+        .containsPattern(
+            "Transferred 100 entries in [0-9.]+ s: [1-9][0-9]* entries/s, 0 bytes crossed");
   }
 
   @Test

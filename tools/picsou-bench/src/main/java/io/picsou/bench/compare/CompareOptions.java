@@ -215,6 +215,11 @@ public record CompareOptions(
     return workload.source() == Source.ETCD && hosting.limits().shaped();
   }
 
+  /** Returns whether the comparison starts its own Kafka brokers. */
+  public boolean startsBrokers() {
+    return systems.contains(KafkaContender.NAME) && hosting.bootstrap() == null;
+  }
+
   private void checkEtcd() {
     Target target = workload.target();
     boolean source = workload.source() == Source.ETCD;

@@ -4,6 +4,7 @@ import io.picsou.baseline.kafka.local.LocalKafka;
 import io.picsou.baseline.kafka.local.LocalKafkaOptions;
 import io.picsou.baseline.kafka.local.LocalKafkaOptions.Place;
 import io.picsou.cli.process.Interruption;
+import io.picsou.cli.process.KafkaLibs;
 import io.picsou.cli.process.StopConditions;
 import io.picsou.cli.process.TemporaryFiles;
 import java.io.PrintWriter;
@@ -19,7 +20,6 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.Spec;
 
 /** {@code picsou shim brokers}: a Kafka cluster to try the shims on. */
@@ -54,14 +54,7 @@ final class ShimBrokersCommand implements Callable<Integer> {
           "Directory for the brokers' data, which is kept. Default: a temporary directory")
   private Path directory;
 
-  @Option(
-      names = "--kafka-libs",
-      paramLabel = "DIR",
-      defaultValue = "${sys:" + LocalKafkaOptions.LIBS + "}",
-      description =
-          "Directory with a broker's jars, such as the libs directory of a Kafka installation."
-              + " Required, except in a checkout of the sources, which downloads them.")
-  private Path libs;
+  @Mixin private KafkaLibs kafkaLibs;
 
   @Mixin private StopConditions stop;
 
@@ -69,13 +62,7 @@ final class ShimBrokersCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws Exception {
-    if (libs == null || !Files.isDirectory(libs)) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "A Kafka broker's jars are needed. Set --kafka-libs to the libs directory of a Kafka"
-              + " installation."
-              + (libs == null ? "" : " " + libs + " is not a directory."));
-    }
+    kafkaLibs.select();
     return Interruption.guard(this::run);
   }
 
@@ -99,7 +86,6 @@ final class ShimBrokersCommand implements Callable<Integer> {
 
   private LocalKafkaOptions options(Path data) {
     return LocalKafkaOptions.in(data)
-        .withLibs(libs)
         .at(Collections.nCopies(brokers, Place.loopback()))
         .withHeap(heap);
   }

@@ -33,6 +33,8 @@ final class ShimConsumeCommand implements Callable<Integer> {
             shim::activity,
             () -> shim.counters().deliveredEntries(),
             () -> shim.counters().receivedBytes(),
+            shim::transferTime,
+            shim::bytesReceived,
             () -> true,
             shim::failure);
     try (shim) {

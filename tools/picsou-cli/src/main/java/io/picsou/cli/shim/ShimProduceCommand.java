@@ -35,6 +35,8 @@ final class ShimProduceCommand implements Callable<Integer> {
             shim::activity,
             () -> shim.counters().ackedEntries(),
             () -> shim.counters().ackedBytes(),
+            shim::transferTime,
+            shim::bytesSent,
             shim::drained,
             shim::failure);
     try (shim) {

@@ -5,8 +5,10 @@ import io.picsou.cli.process.ErrorReport;
 import io.picsou.cli.process.Interruption;
 import io.picsou.cli.process.Progress;
 import io.picsou.cli.process.StopConditions;
+import io.picsou.cli.process.TransferSummary;
 import java.io.IOException;
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
@@ -31,6 +33,8 @@ final class ShimRun {
    * @param activity a number that changes with any progress
    * @param entries the number of completed entries
    * @param bytes the size of the completed entries
+   * @param time the time that the completed entries took
+   * @param crossedBytes the traffic of the Kafka client, which is known only until it is closed
    * @param drained whether all entries that were read are completed
    * @param failure the error that stopped the shim, or null
    */
@@ -39,6 +43,8 @@ final class ShimRun {
       Supplier<Long> activity,
       Supplier<Long> entries,
       Supplier<Long> bytes,
+      Supplier<Duration> time,
+      Supplier<Long> crossedBytes,
       BooleanSupplier drained,
       Supplier<Throwable> failure) {}
 
@@ -50,7 +56,7 @@ final class ShimRun {
   @Spec(Target.MIXEE)
   private CommandSpec spec;
 
-  private final ThroughputMeter meter = new ThroughputMeter();
+  private long crossedBytes;
 
   /** Waits until it is time to stop, showing progress. */
   void await(View view, Interruption interruption) throws InterruptedException {
@@ -58,33 +64,34 @@ final class ShimRun {
     try (Progress progress = Progress.start(spec.name(), -1)) {
       do {
         Thread.sleep(TICK_MILLIS);
-        long entries = view.entries().get();
-        meter.sample(entries, view.bytes().get(), System.nanoTime());
-        progress.to(entries);
+        progress.to(view.entries().get());
       } while (view.failure().get() == null
           && !interruption.requested()
           && !stop.met(view.activity().get(), view.drained().getAsBoolean()));
     }
+    crossedBytes = view.crossedBytes().get();
   }
 
   /** Prints the results of a closed shim and any failure, and returns the exit code. */
   int report(View view) throws IOException {
     PrintWriter out = spec.commandLine().getOut();
+    var summary = new TransferSummary(view.entries().get(), view.time().get(), crossedBytes);
+    double rate = summary.perSecond(summary.entries());
+    double megabytesPerSecond = summary.perSecond(view.bytes().get()) / 1e6;
     if (json) {
       Map<String, Object> results = new LinkedHashMap<>();
-      results.put("seconds", meter.seconds());
-      results.put("entriesPerSecond", meter.entriesPerSecond());
-      results.put("megabytesPerSecond", meter.megabytesPerSecond());
+      results.put("seconds", summary.seconds());
+      results.put("entriesPerSecond", rate);
+      results.put("megabytesPerSecond", megabytesPerSecond);
+      results.put("crossedBytes", crossedBytes);
       results.put("counters", view.counters().get());
       out.println(JsonMapper.builder().build().writeValueAsString(results));
     } else {
       out.printf(
           "%d entries, from the first to the last %.1f s: %.0f entries/s, %.1f MB/s%n",
-          view.entries().get(),
-          meter.seconds(),
-          meter.entriesPerSecond(),
-          meter.megabytesPerSecond());
+          view.entries().get(), summary.seconds(), rate, megabytesPerSecond);
       out.println(view.counters().get());
+      spec.commandLine().getErr().println(summary.line());
     }
     out.flush();
     Throwable failure = view.failure().get();

@@ -1,5 +1,6 @@
 package io.picsou.cli.demo.etcd;
 
+import io.picsou.cli.process.KafkaLibs;
 import io.picsou.connect.config.PluginVersion;
 import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.testkit.InstalledProgram;
@@ -29,8 +30,8 @@ public record Installation(
    */
   public static Installation find(Path kafkaLibs) throws IOException, InterruptedException {
     if (kafkaLibs == null
-        || !has(kafkaLibs, "kafka_*.jar")
-        || !has(kafkaLibs, "connect-runtime*.jar")) {
+        || !KafkaLibs.has(kafkaLibs, "kafka_*.jar")
+        || !KafkaLibs.has(kafkaLibs, "connect-runtime*.jar")) {
       throw missing(
           (kafkaLibs == null ? "" : kafkaLibs + " lacks the jars of a broker or a worker. ")
               + "Set KAFKA_HOME to an installation of Kafka 3.7 or newer"
@@ -46,15 +47,6 @@ public record Installation(
         program("etcdctl"),
         home.resolve("picsou"),
         List.of(plugin(home, "picsou-connect-source"), plugin(home, "picsou-connect-sink")));
-  }
-
-  private static boolean has(Path directory, String pattern) throws IOException {
-    if (!Files.isDirectory(directory)) {
-      return false;
-    }
-    try (var files = Files.newDirectoryStream(directory, pattern)) {
-      return files.iterator().hasNext();
-    }
   }
 
   private static Path program(String name) throws IOException, InterruptedException {
