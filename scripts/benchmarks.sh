@@ -14,8 +14,8 @@ cd "$(dirname "$0")/.."
 names=()
 declare -A commands directories
 
-# define NAME ARGUMENTS adds a measurement with these arguments of picsou bench, or with "pair" or "files" and those
-# of measure_pair or measure_files. Its servers keep their files in $directory.
+# define NAME ARGUMENTS adds a measurement with these arguments of picsou bench, or with "pair", "files" or "processes" and
+# those of measure_pair, measure_files or compare-processes.sh. Its servers keep their files in $directory.
 define() {
   names+=("$1")
   commands[$1]=$2
@@ -53,6 +53,9 @@ measure() {
     measure_pair "${arguments[@]:1}"
   elif [ "${arguments[0]}" = files ]; then
     measure_files "${arguments[@]:1}"
+  elif [ "${arguments[0]}" = processes ]; then
+    printf 'scripts/compare-processes.sh %s\n%s; data on %s\n\n' "$data ${arguments[*]:1}" "$version" "$file_system"
+    scripts/compare-processes.sh "$data" "${arguments[@]:1}"
   else
     [[ "${commands[$1]}" != *etcd* ]] || scripts/install-etcd.sh >/dev/null || return
     printf './picsou bench %s\n%s; data on %s\n\n' "${commands[$1]}" "$version" "$file_system"
@@ -100,6 +103,7 @@ define claim-memory "${sizes/durable/memory} --replicas 4"
 define claim-cpu "$durable --strategies PICSOU,ATA --replicas 7 --bytes 1000000 --byzantine ack-inf --warmup 6 --seconds 20"
 define mirrormaker 'connect --systems PICSOU,PACKED,MIRRORMAKER --bytes 1000 --entries 600000 --warm-up 4 --rounds 3'
 define file-link 'files -Dpicsou.lines=500000 -Dpicsou.seconds=10'
+define own-processes 'processes 3 200:2000000 10000:40000'
 define topic-growth 'pair topicGrowth -Dpicsou.seconds=30'
 define etcd "$etcd"
 define etcd-one-replica 'connect --etcd --systems PICSOU,MIRRORMAKER --members 1 --loads 100,0 --seconds 10 --warm-up 6 --rounds 3'
