@@ -186,7 +186,7 @@ public final class Pipeline implements AutoCloseable {
 
   /** Returns the most entries that one sink has confirmed since the start. */
   public long transferredEntries() {
-    return sinks.stream().mapToLong(SinkWorker::confirmedRecords).max().orElse(0);
+    return sinks.stream().mapToLong(SinkWorker::confirmedEntries).max().orElse(0);
   }
 
   /**

@@ -38,6 +38,7 @@ final class SinkWorker extends Worker {
   private SinkContext context;
   private long lastCommit;
   private final AtomicLong confirmed = new AtomicLong();
+  private final AtomicLong confirmedEntries = new AtomicLong();
   private final AtomicLong put = new AtomicLong();
 
   SinkWorker(
@@ -190,6 +191,8 @@ final class SinkWorker extends Worker {
       if (subscription != null) {
         long offset = Math.min(entry.getValue().offset(), subscription.position());
         confirmed.addAndGet(subscription.topic().count(subscription.confirmed(), offset));
+        confirmedEntries.addAndGet(
+            subscription.topic().entriesBetween(subscription.confirmed(), offset));
         // Only heartbeats follow the end of a topic, and they do not extend the time.
         if (subscription.confirmed() < Math.min(offset, subscription.topic().end())) {
           timer.onConfirmed();
@@ -215,5 +218,10 @@ final class SinkWorker extends Worker {
   /** How many of those are durable. */
   long confirmedRecords() {
     return confirmed.get();
+  }
+
+  /** How many entries the durable records contain. */
+  long confirmedEntries() {
+    return confirmedEntries.get();
   }
 }

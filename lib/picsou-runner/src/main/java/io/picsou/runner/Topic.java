@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.ToLongFunction;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.connector.ConnectRecord;
@@ -207,10 +208,21 @@ final class Topic {
 
   /** Counts the held records from one offset up to but excluding another. */
   long count(long from, long to) {
+    return sum(from, to, this::count);
+  }
+
+  /** Like {@link #count(long, long)}, but every packed record of a log counts as its entries. */
+  long entriesBetween(long from, long to) {
+    return isLog()
+        ? sum(from, to, records -> records.stream().mapToLong(Topic::entries).sum())
+        : count(from, to);
+  }
+
+  private long sum(long from, long to, ToLongFunction<List<SinkRecord>> amount) {
     lock.lock();
     try {
       return held.headMap(to).values().stream()
-          .mapToLong(batch -> count(batch.between(from, to)))
+          .mapToLong(batch -> amount.applyAsLong(batch.between(from, to)))
           .sum();
     } finally {
       lock.unlock();

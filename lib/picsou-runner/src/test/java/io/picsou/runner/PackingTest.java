@@ -75,6 +75,7 @@ class PackingTest {
     }
     assertThat(pipeline.failures()).isEmpty();
     assertThat(directory.resolve("sink")).hasSameBinaryContentAs(directory.resolve("source"));
+    assertThat(pipeline.transferredEntries()).isEqualTo(LINES);
     return pipeline.progress();
   }
 
