@@ -103,7 +103,7 @@ define claim-memory "${sizes/durable/memory} --replicas 4"
 define claim-cpu "$durable --strategies PICSOU,ATA --replicas 7 --bytes 1000000 --byzantine ack-inf --warmup 6 --seconds 20"
 define mirrormaker 'connect --systems PICSOU,PACKED,MIRRORMAKER --bytes 1000 --entries 600000 --warm-up 4 --rounds 3'
 define file-link 'files -Dpicsou.lines=500000 -Dpicsou.seconds=10'
-define own-processes 'processes 3 200:2000000 10000:40000'
+define own-processes 'processes 3 200:600000 10000:20000'
 define topic-growth 'pair topicGrowth -Dpicsou.seconds=30'
 define etcd "$etcd"
 define etcd-one-replica 'connect --etcd --systems PICSOU,MIRRORMAKER --members 1 --loads 100,0 --seconds 10 --warm-up 6 --rounds 3'
