@@ -87,12 +87,12 @@ for log in "${@:3}"; do
   for compression in zstd none; do
     for round in $(seq "$rounds"); do
       for system in PICSOU KAFKA; do
-        measure "$system" "$compression" "$round" >>"$system"
+        measure "$system" "$compression" "$round" >>"$system.txt"
       done
     done
     for system in PICSOU KAFKA; do
-      print_row "$bytes" "$lines" "$compression" "$system" "$(spread "$system" 1)" "$(spread "$system" 2)"
-      rm "$system"
+      print_row "$bytes" "$lines" "$compression" "$system" "$(spread "$system.txt" 1)" "$(spread "$system.txt" 2)"
+      rm "$system.txt"
     done
   done
 done
