@@ -56,7 +56,7 @@ class AckCostTest {
         new Setup(
             Strategy.PICSOU,
             new Link("link", cluster("A", n), cluster("B", n)),
-            options(n),
+            options(),
             network(),
             new NodeContext.Options(MILLIS, MILLIS, 100 * MILLIS, 2_000, 64, 0),
             false);
@@ -64,14 +64,13 @@ class AckCostTest {
     return new Scenario(1, Profile.CALM, setup, workload, List.of(), 1_000 * MILLIS);
   }
 
-  /** With a send window of at most 2 MiB per sender, 256 KiB pay for an acknowledgment. */
-  private static LinkOptions options(int senders) {
+  private static LinkOptions options() {
     return new LinkOptions(
         8,
         512 << 10,
         256,
         LinkOptions.Acks.DURABLE,
-        Math.min(32, 2L * senders) << 20,
+        32 << 20,
         64 << 20,
         32 << 20,
         Duration.ofMillis(2),

@@ -13,11 +13,8 @@ import io.picsou.core.protocol.LinkOptions;
  * 13.2.1). Senders allow for it in their windows, and a probe is always answered at once.
  */
 public final class AckPacer {
-  /**
-   * Senders get acknowledgments at the full rate while each one covers this much new data. That is
-   * several batches, because an acknowledgment costs gRPC nearly as much CPU time as a batch.
-   */
-  public static final int BYTES_PER_ACK = 1 << 20;
+  /** Senders get acknowledgments at the full rate while each one covers this much new data. */
+  public static final int BYTES_PER_ACK = 256 << 10;
 
   /** A burst of data pays for at most this many rounds at the full rate. */
   static final int MAX_CREDIT_ROUNDS = 8;
