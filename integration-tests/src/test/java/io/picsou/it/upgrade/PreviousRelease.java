@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Assumptions;
  *     the jars of the command in {@code lib}
  */
 record PreviousRelease(Path directory) {
-  /** Release 1.6.0. */
-  private static final String COMMIT = "1e1e158d10088e9fbdc1f63ee9edfe88e82ddb18";
+  /** Release 1.7.0. */
+  private static final String COMMIT = "1a10186aaf1904178dab49931cbabe61f0725be5";
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final List<String> PLUGINS =
