@@ -10,7 +10,7 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
   <artifactId>picsou-testcontainers</artifactId>
-  <description>Testcontainers for two replicated etcd clusters, with fault injection and failover.</description>
+  <description>Testcontainers for a replicated log file or etcd cluster, with fault injection and failover.</description>
 
   <properties>
     <undocumented>false</undocumented>
@@ -44,7 +44,12 @@
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-compress</artifactId>
     </dependency>
-    <!-- The example in docs/testcontainers.md uses this client. -->
+    <!-- The examples in docs/testcontainers.md use these two clients. -->
+    <dependency>
+      <groupId>org.apache.kafka</groupId>
+      <artifactId>kafka-clients</artifactId>
+      <scope>test</scope>
+    </dependency>
     <dependency>
       <groupId>io.etcd</groupId>
       <artifactId>jetcd-core</artifactId>
@@ -68,6 +73,7 @@
           <include>compose/worker.*</include>
           <include>connect/*/*.json</include>
           <include>pair.properties</include>
+          <include>quick-start/file/*.json</include>
         </includes>
       </resource>
     </resources>

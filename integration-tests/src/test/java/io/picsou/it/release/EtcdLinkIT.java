@@ -40,7 +40,7 @@ class EtcdLinkIT {
       link.a().put("last", "word");
       assertThatThrownBy(() -> link.awaitSameKeys(Duration.ofSeconds(5)))
           .isInstanceOf(ConditionTimeoutException.class)
-          .hasMessageContaining("[last]");
+          .hasMessageContainingAll("[last]", "is cut", "picsou-sink is RUNNING");
       link.healNetwork();
       link.awaitEverywhere(TIMEOUT);
 
@@ -53,7 +53,8 @@ class EtcdLinkIT {
       long last = link.lastEntry();
       link.awaitEverywhere(last, TIMEOUT);
       assertThatThrownBy(() -> link.awaitEverywhere(10_000, Duration.ofSeconds(1)))
-          .hasMessageMatching("entry 10000 is not .* applied up to [1-9]\\d*; failed tasks: \\[]");
+          .hasMessageMatching(
+              "entry 10000 is not .* applied up to [1-9]\\d*\n(?s).*etcd-sink is RUNNING.*");
     }
   }
 

@@ -14,7 +14,6 @@ import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,11 +32,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class RatisExampleIT {
   private static final Path WORK = TestFiles.workDirectory(RatisExampleIT.class);
-  private static final Path ROOT = TestFiles.examples().getParent();
   private static final List<String> MEMBERS = List.of("a0", "a1", "a2", "b0", "b1", "b2");
   private static final String ADMIN = "org.example.ledger.Admin";
 
   @TempDir private static Path outside;
+  private static OutsideProject project;
   private static Jvm jvm;
 
   private final Map<String, ServerProcess> processes = new TreeMap<>();
@@ -46,7 +45,8 @@ class RatisExampleIT {
   @BeforeAll
   static void buildTheExample() throws Exception {
     Path example = TestFiles.examples().resolve("ratis");
-    run(List.of(ROOT + "/scripts/dist.sh", outside + "/dist"));
+    project = new OutsideProject(outside, WORK);
+    project.prepare();
     run(
         List.of(
             "sh",
@@ -54,10 +54,6 @@ class RatisExampleIT {
             "cd \"$0\" && mkdir release && tar -xzf dist/picsou-*.tar.gz -C release --strip-components=1",
             outside.toString()));
     run(List.of("cp", "-r", example + "/pom.xml", example + "/src", outside.toString()));
-    // The local repository shares the downloaded libraries, but has no artifact of Picsou.
-    Path cache = Path.of(System.getProperty("localRepository"));
-    linkAllBut("io", cache, outside.resolve("cache"));
-    linkAllBut("picsou", cache.resolve("io"), outside.resolve("cache/io"));
     maven("package");
     jvm =
         new Jvm(
@@ -65,27 +61,8 @@ class RatisExampleIT {
             List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
   }
 
-  private static void linkAllBut(String name, Path from, Path to) throws IOException {
-    Files.createDirectories(to);
-    for (Path each : list(from, "*")) {
-      if (!each.endsWith(name)) {
-        Files.createSymbolicLink(to.resolve(each.getFileName()), each);
-      }
-    }
-  }
-
   private static String maven(String goal) throws Exception {
-    return run(
-        List.of(
-            "mvn",
-            "-B",
-            "-q",
-            "-C",
-            "-f",
-            outside + "/pom.xml",
-            "-Dmaven.repo.local=" + outside.resolve("cache"),
-            "-Dpicsou.repository=" + outside.resolve("dist/maven-repository").toUri(),
-            goal));
+    return project.maven("-q", "-Dpicsou.repository=" + project.repositoryUrl(), goal);
   }
 
   @AfterEach
@@ -185,10 +162,7 @@ class RatisExampleIT {
   }
 
   private static String run(List<String> command) throws Exception {
-    Path output = Files.createTempFile(WORK, "output", ".txt");
-    new ServerProcess(command.toString(), Host.loopback("command"), output)
-        .run(command, Duration.ofMinutes(5));
-    return Files.readString(output);
+    return project.run(command);
   }
 
   private static List<Path> list(Path directory, String pattern) throws IOException {

@@ -1,32 +1,31 @@
 package io.picsou.testcontainers;
 
-import static org.awaitility.Awaitility.await;
-
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
-import org.testcontainers.containers.wait.strategy.Wait;
 import org.testcontainers.images.builder.Transferable;
 import org.testcontainers.utility.MountableFile;
 
 /**
  * A distributed Kafka Connect worker with plugins, and by default the only member of its group. It
- * needs a {@link #broker} in the same network.
+ * needs a {@link BrokerContainer} in the same network.
  */
 public final class ConnectContainer extends RestartableContainer<ConnectContainer> {
   /** The default image for workers and brokers. */
   public static final String IMAGE = "apache/kafka:3.7.0";
 
+  static final Duration START_TIMEOUT = Duration.ofMinutes(3);
+
   private static final int PORT = 8083;
-  private static final int EXECUTABLE = 0755;
-  private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
   /** The JVM and gRPC must not cache DNS answers, because a restart can change an IP address. */
   private static final String WORKER_OPTIONS =
       "-Xmx512m -Dsun.net.inetaddr.ttl=0 -Dnetworkaddress.cache.ttl=0";
 
+  private final String host;
+  private final LogTail log = new LogTail();
   private final StringBuilder settings =
       new StringBuilder(Examples.read("compose/worker.properties"));
 
@@ -37,15 +36,17 @@ public final class ConnectContainer extends RestartableContainer<ConnectContaine
    */
   public ConnectContainer(String image, Network network, String name, List<Path> plugins) {
     super(image);
+    host = "worker-" + name;
     withNetwork(network);
-    withNetworkAliases("worker-" + name);
+    withNetworkAliases(host);
     withEnv("KAFKA_HEAP_OPTS", WORKER_OPTIONS);
-    copyExample(this, "worker.sh");
-    copyExample(this, "worker.properties");
+    Examples.copyServerFile("worker.sh", this);
+    Examples.copyServerFile("worker.properties", this);
     plugins.forEach(this::addPlugin);
     withCommand("/picsou/worker.sh", name);
     withExposedPorts(PORT);
-    waitingFor(Wait.forHttp("/connectors").forPort(PORT).withStartupTimeout(START_TIMEOUT));
+    withLogConsumer(log);
+    waitingFor(new ReadyOrExited(() -> rest().isReady(), START_TIMEOUT));
   }
 
   /** Overrides a worker setting. The value has the syntax of a properties file. */
@@ -72,25 +73,15 @@ public final class ConnectContainer extends RestartableContainer<ConnectContaine
     }
   }
 
-  /** Describes a single Kafka broker, which other containers reach as {@code kafka:9092}. */
+  /** Describes a {@link BrokerContainer}, which other containers reach as {@code kafka:9092}. */
   public static GenericContainer<?> broker(String image, Network network) {
-    GenericContainer<?> broker =
-        new GenericContainer<>(image)
-            .withNetwork(network)
-            .withNetworkAliases("kafka")
-            .withEnv("KAFKA_HEAP_OPTS", "-Xmx512m")
-            .withCommand("/picsou/broker.sh")
-            .waitingFor(
-                Wait.forLogMessage(".*Kafka Server started.*", 1)
-                    .withStartupTimeout(START_TIMEOUT));
-    copyExample(broker, "broker.sh");
-    copyExample(broker, "broker.properties");
-    return broker;
+    return new BrokerContainer(image, network);
   }
 
-  private static void copyExample(GenericContainer<?> container, String file) {
-    Transferable content = Transferable.of(Examples.read("compose/" + file), EXECUTABLE);
-    container.withCopyToContainer(content, "/picsou/" + file);
+  /** Starts the worker. If that fails, the exception has the end of its log. */
+  @Override
+  public void start() {
+    Diagnosis.run(super::start, this::describe);
   }
 
   /**
@@ -100,7 +91,26 @@ public final class ConnectContainer extends RestartableContainer<ConnectContaine
   @Override
   public void restart() {
     super.restart();
-    await("the restarted worker is ready").atMost(START_TIMEOUT).until(rest()::isReady);
+    Diagnosis.run(
+        () -> new ReadyOrExited(() -> rest().isReady(), START_TIMEOUT).waitUntilReady(this),
+        this::describe);
+  }
+
+  /** Returns the states of the worker's tasks and its last errors, or else its last output. */
+  String describe() {
+    if (!isRunning()) {
+      return Diagnosis.stopped(host, log);
+    }
+    return Diagnosis.section("Connectors of " + host, states())
+        + Diagnosis.section("Last warnings and errors of " + host, log.errors());
+  }
+
+  private List<String> states() {
+    try {
+      return rest().states();
+    } catch (RuntimeException e) {
+      return List.of("The REST API does not answer: " + e.getMessage());
+    }
   }
 
   /**

@@ -14,6 +14,7 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.StreamSupport;
@@ -141,6 +142,43 @@ public final class ConnectRest {
         .until(
             () -> parse(get("/connectors/" + name + "/status")),
             status -> isRunning(status) && listsAllTasks(name, status));
+  }
+
+  /** Like {@link #awaitRunning}, but fails as soon as the connector or one of its tasks has. */
+  void awaitRunningOrFailed(String name) {
+    JsonNode last =
+        await("connector " + name + " is running")
+            .atMost(STATE_TIMEOUT)
+            .until(
+                () -> parse(get("/connectors/" + name + "/status")),
+                status -> hasFailed(status) || (isRunning(status) && listsAllTasks(name, status)));
+    if (hasFailed(last)) {
+      throw new IllegalStateException("The connector " + name + " has failed.");
+    }
+  }
+
+  private static boolean hasFailed(JsonNode status) {
+    return status.findValuesAsText("state").contains("FAILED");
+  }
+
+  /** Returns a line for each connector with the states of its tasks, and one for each failure. */
+  List<String> states() {
+    HttpRequest.Builder request = request("/connectors?expand=status").timeout(CONNECT_TIMEOUT);
+    List<String> lines = new ArrayList<>();
+    for (JsonNode each : parse(successful(send(request)))) {
+      JsonNode status = each.path("status");
+      lines.add(
+          "%s is %s, and its tasks are %s."
+              .formatted(
+                  status.path("name").asText(),
+                  status.path("connector").path("state").asText(),
+                  status.path("tasks").findValuesAsText("state")));
+      status.findValuesAsText("trace").stream()
+          .map(trace -> "  " + Diagnosis.causes(trace))
+          .distinct()
+          .forEach(lines::add);
+    }
+    return lines;
   }
 
   /** The status of a connector omits the tasks that have not started yet. */

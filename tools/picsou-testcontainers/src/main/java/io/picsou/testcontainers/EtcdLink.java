@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.awaitility.core.ConditionTimeoutException;
 import org.testcontainers.containers.GenericContainer;
@@ -104,7 +103,7 @@ public final class EtcdLink extends EtcdSites<EtcdLink> {
    * has applied them.
    *
    * @throws ConditionTimeoutException if the timeout expires. The message says how far replication
-   *     has got, and why tasks have failed.
+   *     has got, and has the states of the tasks and the last errors of the workers.
    */
   public void awaitEverywhere(long entry, Duration timeout) {
     try {
@@ -116,8 +115,8 @@ public final class EtcdLink extends EtcdSites<EtcdLink> {
           .until(() -> applied() >= entry && received() >= entry);
     } catch (ConditionTimeoutException e) {
       throw new ConditionTimeoutException(
-          "entry %d is not everywhere after %d s: %s"
-              .formatted(entry, timeout.toSeconds(), state()),
+          "entry %d is not everywhere after %d s: %s\n\n%s"
+              .formatted(entry, timeout.toSeconds(), state(), describe()),
           e);
     }
   }
@@ -135,18 +134,16 @@ public final class EtcdLink extends EtcdSites<EtcdLink> {
 
   private static Stream<String> failures(ConnectRest worker, List<String> names) {
     return names.stream()
-        .flatMap(name -> worker.failures(name).stream().map(trace -> name + ": " + causes(trace)));
-  }
-
-  private static String causes(String trace) {
-    return trace.lines().filter(line -> !line.startsWith("\t")).collect(Collectors.joining(" "));
+        .flatMap(
+            name ->
+                worker.failures(name).stream().map(trace -> name + ": " + Diagnosis.causes(trace)));
   }
 
   private String state() {
     try {
       long read = workerA().rest().entry("etcd-source", MEMBERS);
-      return "read up to %d, received up to %d, applied up to %d; failed tasks: %s"
-          .formatted(read, received(), applied(), failures());
+      return "read up to %d, received up to %d, applied up to %d"
+          .formatted(read, received(), applied());
     } catch (RuntimeException e) {
       return "a server does not answer: " + e.getMessage();
     }

@@ -1,14 +1,11 @@
 package io.picsou.testcontainers;
 
 import io.picsou.testcontainers.PicsouContainer.Result;
-import java.io.IOException;
-import java.io.UncheckedIOException;
-import java.nio.file.DirectoryStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.images.builder.Transferable;
@@ -29,6 +26,9 @@ import org.testcontainers.images.builder.Transferable;
 public final class EtcdPair extends EtcdSites<EtcdPair> {
   private static final String PAIR_FILE = "/picsou/pair.properties";
 
+  /** This advice needs running containers. The exception has the status instead. */
+  private static final Pattern STATUS_ADVICE = Pattern.compile(" See picsou status\\..*");
+
   private final Path commandArchive;
   private PicsouContainer picsou;
 
@@ -39,26 +39,8 @@ public final class EtcdPair extends EtcdSites<EtcdPair> {
    *     two plugin archives and picsou-VERSION.tar.gz
    */
   public EtcdPair(Path release) {
-    super(
-        List.of(
-            find(release, "picsou-connect-source-*-plugin.zip"),
-            find(release, "picsou-connect-sink-*-plugin.zip")));
-    commandArchive = find(release, "picsou-*.tar.gz");
-  }
-
-  private static Path find(Path release, String glob) {
-    List<Path> found = new ArrayList<>();
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(release, glob)) {
-      files.forEach(found::add);
-    } catch (IOException e) {
-      throw new UncheckedIOException("cannot list the release " + release.toAbsolutePath(), e);
-    }
-    if (found.size() != 1) {
-      throw new IllegalArgumentException(
-          "%s must contain one file %s, but has %d. Use the directory that `make dist` writes."
-              .formatted(release.toAbsolutePath(), glob, found.size()));
-    }
-    return found.get(0);
+    super(new Release(release).plugins());
+    commandArchive = new Release(release).commandArchive();
   }
 
   @Override
@@ -93,7 +75,7 @@ public final class EtcdPair extends EtcdSites<EtcdPair> {
    * @throws IllegalStateException if the command fails. The message has its output.
    */
   public String failover(String side) {
-    return connectOrThrow("failover", side);
+    return explainedFailover(side);
   }
 
   /**
@@ -105,7 +87,7 @@ public final class EtcdPair extends EtcdSites<EtcdPair> {
    * @throws IllegalStateException if the command fails. The message has its output.
    */
   public String failoverAfterLoss(String side) {
-    return connectOrThrow("failover", side, "--lost");
+    return explainedFailover(side, "--lost");
   }
 
   /**
@@ -120,12 +102,23 @@ public final class EtcdPair extends EtcdSites<EtcdPair> {
     return picsou.run(listener, all);
   }
 
+  private String explainedFailover(String... arguments) {
+    try {
+      return connectOrThrow("failover", arguments);
+    } catch (RuntimeException e) {
+      throw Diagnosis.explain(e, describe());
+    }
+  }
+
   private String connectOrThrow(String subcommand, String... arguments) {
     Result result = connect(line -> {}, subcommand, arguments);
     if (result.exitCode() != 0) {
       throw new IllegalStateException(
           "picsou connect %s exited with code %d:%n%s"
-              .formatted(subcommand, result.exitCode(), result.output()));
+              .formatted(
+                  subcommand,
+                  result.exitCode(),
+                  STATUS_ADVICE.matcher(result.output()).replaceAll("")));
     }
     return result.output();
   }

@@ -15,7 +15,6 @@ import org.awaitility.core.ConditionTimeoutException;
 import org.testcontainers.containers.GenericContainer;
 import org.testcontainers.containers.Network;
 import org.testcontainers.lifecycle.Startable;
-import org.testcontainers.lifecycle.Startables;
 
 /**
  * The servers of two sides, a and b. Each side has an etcd cluster of three members and a Connect
@@ -33,21 +32,13 @@ public abstract sealed class EtcdSites<S extends EtcdSites<S>> implements Starta
   /** Picsou keeps its checkpoints and role records under this prefix. They differ by cluster. */
   private static final String OWN_PREFIX = "picsou/";
 
-  private final List<Path> plugins;
-  private final List<GenericContainer<?>> containers = new ArrayList<>();
+  private final ConnectSites sites;
   private String etcdImage = System.getenv().getOrDefault("ETCD_IMAGE", EtcdContainers.IMAGE);
-  private String kafkaImage = System.getenv().getOrDefault("KAFKA_IMAGE", ConnectContainer.IMAGE);
-  private Consumer<GenericContainer<?>> customizer = container -> {};
-  private Network callersNetwork;
-  private Network network;
-  private LinkNetwork linkNetwork;
   private EtcdContainers a;
   private EtcdContainers b;
-  private ConnectContainer workerA;
-  private ConnectContainer workerB;
 
   EtcdSites(List<Path> plugins) {
-    this.plugins = List.copyOf(plugins);
+    sites = new ConnectSites(plugins);
   }
 
   abstract S self();
@@ -63,19 +54,19 @@ public abstract sealed class EtcdSites<S extends EtcdSites<S>> implements Starta
   /** Replaces the default images. */
   public S withImages(String etcd, String kafkaAndConnect) {
     etcdImage = etcd;
-    kafkaImage = kafkaAndConnect;
+    sites.setImage(kafkaAndConnect);
     return self();
   }
 
   /** Runs the containers in the given network. The caller remains responsible for closing it. */
   public S withNetwork(Network network) {
-    callersNetwork = network;
+    sites.setNetwork(network);
     return self();
   }
 
   /** Customizes each container before it starts, for example with labels or log consumers. */
   public S withChanges(Consumer<GenericContainer<?>> customizer) {
-    this.customizer = customizer;
+    sites.setCustomizer(customizer);
     return self();
   }
 
@@ -91,39 +82,44 @@ public abstract sealed class EtcdSites<S extends EtcdSites<S>> implements Starta
 
   /** Returns the Connect worker of side a. */
   public ConnectContainer workerA() {
-    return workerA;
+    return sites.workerA();
   }
 
   /** Returns the Connect worker of side b. */
   public ConnectContainer workerB() {
-    return workerB;
+    return sites.workerB();
   }
 
-  /** Starts the servers, unless they run already, and then starts replication from a to b. */
+  /** Returns the value of {@code bootstrap.servers} for the test's own Kafka clients. */
+  public String getBootstrapServers() {
+    return sites.broker().getBootstrapServers();
+  }
+
+  /**
+   * Starts the servers, unless they run already, and then starts replication from a to b. If that
+   * fails, the exception has the states of the tasks and the last errors of the workers.
+   */
   @Override
   public void start() {
-    if (containers.isEmpty()) {
+    if (!sites.isStarted()) {
       startServers();
     }
-    startReplication();
+    Diagnosis.run(this::startReplication, this::describe);
   }
 
   /** Starts only the servers, so that a test can write keys before replication begins. */
   public void startServers() {
-    network = callersNetwork == null ? Network.newNetwork() : callersNetwork;
-    a = new EtcdContainers(etcdImage, network, "a", MEMBERS);
-    b = new EtcdContainers(etcdImage, network, "b", MEMBERS);
-    GenericContainer<?> kafka = ConnectContainer.broker(kafkaImage, network);
-    workerA = new ConnectContainer(kafkaImage, network, "a", plugins).dependsOn(kafka);
-    workerB = new ConnectContainer(kafkaImage, network, "b", plugins).dependsOn(kafka);
-    containers.addAll(tools(kafkaImage, network));
-    containers.addAll(List.of(workerA, workerB, kafka));
-    containers.addAll(a.members());
-    containers.addAll(b.members());
-    containers.forEach(customizer);
-    Startables.deepStart(containers).join();
-    linkNetwork = new LinkNetwork(workerA, workerB);
-    linkNetwork.connect();
+    a = new EtcdContainers(etcdImage, sites.network(), "a", MEMBERS);
+    b = new EtcdContainers(etcdImage, sites.network(), "b", MEMBERS);
+    List<GenericContainer<?>> others = new ArrayList<>(tools(sites.image(), sites.network()));
+    others.addAll(a.members());
+    others.addAll(b.members());
+    sites.start(others, worker -> {});
+  }
+
+  /** Returns the states of all tasks, and the last errors of both workers. */
+  String describe() {
+    return sites.describe();
   }
 
   /**
@@ -134,12 +130,12 @@ public abstract sealed class EtcdSites<S extends EtcdSites<S>> implements Starta
    * registers itself must use these names for their receivers, and must listen on 0.0.0.0.
    */
   public void cutNetwork() {
-    linkNetwork.disconnect();
+    sites.linkNetwork().disconnect();
   }
 
   /** Restores the network after {@link #cutNetwork}. Replication then resumes by itself. */
   public void healNetwork() {
-    linkNetwork.connect();
+    sites.linkNetwork().connect();
   }
 
   /**
@@ -147,15 +143,18 @@ public abstract sealed class EtcdSites<S extends EtcdSites<S>> implements Starta
    * writing before you call it.
    *
    * @throws ConditionTimeoutException if they still differ after the timeout. The message names the
-   *     keys.
+   *     keys, and has the states of the tasks and the last errors of the workers.
    */
   public void awaitSameKeys(Duration timeout) {
-    await("the keys that differ between a and b")
-        .atMost(timeout)
-        .pollDelay(Duration.ZERO)
-        .pollInterval(POLL_INTERVAL)
-        .pollInSameThread()
-        .until(this::differingKeys, Set::isEmpty);
+    Diagnosis.run(
+        () ->
+            await("the keys that differ between a and b")
+                .atMost(timeout)
+                .pollDelay(Duration.ZERO)
+                .pollInterval(POLL_INTERVAL)
+                .pollInSameThread()
+                .until(this::differingKeys, Set::isEmpty),
+        this::describe);
   }
 
   private Set<String> differingKeys() {
@@ -170,13 +169,6 @@ public abstract sealed class EtcdSites<S extends EtcdSites<S>> implements Starta
   /** Removes all containers with their data. */
   @Override
   public void stop() {
-    containers.forEach(GenericContainer::stop);
-    containers.clear();
-    if (linkNetwork != null) {
-      linkNetwork.close();
-    }
-    if (callersNetwork == null && network != null) {
-      network.close();
-    }
+    sites.stop();
   }
 }

@@ -33,6 +33,10 @@ final class LinkNetwork implements AutoCloseable {
     return "link-" + side;
   }
 
+  boolean isConnected() {
+    return connected;
+  }
+
   /** Connects both workers, unless they are connected already. */
   void connect() {
     if (!connected) {

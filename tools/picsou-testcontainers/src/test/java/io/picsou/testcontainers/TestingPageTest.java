@@ -14,16 +14,29 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
-/** Checks that the example project in docs/testcontainers.md matches this library. */
+/**
+ * Checks that the examples in docs/testcontainers.md match this library. TestingPageIT runs them.
+ */
 class TestingPageTest {
   private static final Path ROOT = Path.of("..", "..");
   private static final Path PAGE = ROOT.resolve("docs/testcontainers.md");
 
+  static List<String> examples() throws IOException {
+    return matches("(?s)```java\n(.*?)```", PAGE);
+  }
+
   @Test
-  void theExampleTestCompiles(@TempDir Path directory) throws IOException {
-    Path source = directory.resolve("FailoverTest.java");
-    Files.writeString(source, onlyMatch("(?s)```java\n(.*?)```", PAGE));
+  void theFirstExampleIsAShortOneForFiles() throws IOException {
+    assertThat(examples().get(0)).contains("new FileLink(");
+    assertThat(examples().get(0).lines()).hasSizeLessThanOrEqualTo(30);
+  }
+
+  @ParameterizedTest(name = "example {index}")
+  @MethodSource("examples")
+  void eachExampleCompiles(String example, @TempDir Path directory) throws IOException {
+    Path source = Files.writeString(directory.resolve("Example.java"), example);
     String[] arguments = {
       "-proc:none",
       "-Xlint:deprecation",
@@ -43,6 +56,7 @@ class TestingPageTest {
   @CsvSource({
     "picsou-testcontainers, <revision>(.*)</revision>",
     "jetcd-core, <jetcd.version>(.*)</jetcd.version>",
+    "kafka-clients, <kafka.version>(.*)</kafka.version>",
     "netty-bom, <netty.version>(.*)</netty.version>",
     "junit-jupiter, <junit.version>(.*)</junit.version>"
   })
@@ -54,13 +68,16 @@ class TestingPageTest {
   }
 
   private static String onlyMatch(String regex, Path file) throws IOException {
-    List<String> matches =
-        Pattern.compile(regex)
-            .matcher(Files.readString(file))
-            .results()
-            .map(match -> match.group(1))
-            .toList();
+    List<String> matches = matches(regex, file);
     assertThat(matches).as("matches of %s in %s", regex, file).hasSize(1);
     return matches.get(0);
+  }
+
+  private static List<String> matches(String regex, Path file) throws IOException {
+    return Pattern.compile(regex)
+        .matcher(Files.readString(file))
+        .results()
+        .map(match -> match.group(1))
+        .toList();
   }
 }

@@ -1,0 +1,93 @@
+package io.picsou.testcontainers;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardOpenOption.APPEND;
+import static java.nio.file.StandardOpenOption.CREATE;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/** The logs and the copies of a {@link FileLink}, with the names that the quick start uses. */
+record ReplicaFiles(Path directory) {
+  static final int REPLICAS = 3;
+
+  Path log(int replica) {
+    return directory.resolve("a-" + Objects.checkIndex(replica, REPLICAS) + ".txt");
+  }
+
+  Path copy(int replica) {
+    return directory.resolve("b-" + Objects.checkIndex(replica, REPLICAS) + ".txt");
+  }
+
+  /** Creates missing logs. The workers may run as another user, who needs access to them. */
+  void prepare() {
+    try {
+      setPermissions(directory, "rwxrwxrwx");
+      for (int replica = 0; replica < REPLICAS; replica++) {
+        append(replica, List.of());
+        setPermissions(log(replica), "rw-r--r--");
+      }
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot prepare the directory " + directory, e);
+    }
+  }
+
+  private static void setPermissions(Path path, String permissions) throws IOException {
+    if (Files.getFileAttributeView(path, PosixFileAttributeView.class) != null) {
+      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
+    }
+  }
+
+  void append(int replica, List<String> lines) {
+    StringBuilder text = new StringBuilder();
+    lines.forEach(line -> text.append(line).append('\n'));
+    try {
+      Files.writeString(log(replica), text, CREATE, APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  /** Returns a sentence for each copy that does not consist of exactly these lines. */
+  List<String> differences(List<String> expected) {
+    List<String> differences = new ArrayList<>();
+    for (int replica = 0; replica < REPLICAS; replica++) {
+      Path copy = copy(replica);
+      difference(completeLines(copy), expected)
+          .ifPresent(text -> differences.add(copy.getFileName() + " " + text));
+    }
+    return differences;
+  }
+
+  private static Optional<String> difference(List<String> actual, List<String> expected) {
+    for (int i = 0; i < Math.min(actual.size(), expected.size()); i++) {
+      if (!actual.get(i).equals(expected.get(i))) {
+        return Optional.of(
+            "has \"%s\" instead of \"%s\" in line %d."
+                .formatted(actual.get(i), expected.get(i), i + 1));
+      }
+    }
+    return actual.size() == expected.size()
+        ? Optional.empty()
+        : Optional.of("has %d lines instead of %d.".formatted(actual.size(), expected.size()));
+  }
+
+  /** Leaves out a last line that the sink is still writing. */
+  private static List<String> completeLines(Path file) {
+    try {
+      String text = Files.exists(file) ? new String(Files.readAllBytes(file), UTF_8) : "";
+      List<String> parts = List.of(text.split("\n", -1));
+      return parts.subList(0, parts.size() - 1);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
