@@ -43,6 +43,17 @@ x-kafka: &kafka
     - ./examples/prometheus:/prometheus:ro
 
 services:
+  # Without a build, Docker would create the missing directories as root, and the workers would have no plugins.
+  make-build-has-run:
+    <<: *kafka
+    volumes: [".:/checkout:ro"]
+    command:
+      - sh
+      - -c
+      - >-
+        test -f /checkout/build/jmx-exporter/jmx_prometheus_javaagent.jar ||
+        { echo "The plugins are not built. Run 'make build' first, or use 'make up'."; exit 1; }
+
   a0:
     <<: *etcd
     environment:
@@ -92,6 +103,8 @@ services:
   kafka:
     <<: *kafka
     command: [/picsou/broker.sh]
+    depends_on:
+      make-build-has-run: {condition: service_completed_successfully}
 
   worker-a:
     <<: *kafka

@@ -503,6 +503,9 @@
         <plugin>
           <artifactId>maven-jar-plugin</artifactId>
           <version>3.4.2</version>
+          <configuration>
+            <skip>false</skip>
+          </configuration>
         </plugin>
         <plugin>
           <artifactId>maven-install-plugin</artifactId>
@@ -544,6 +547,8 @@
           <version>3.14.0</version>
           <configuration>
             <showWarnings>true</showWarnings>
+            <!-- Modules depend on each other's test jars, so -Dmaven.test.skip=true must still build those. -->
+            <skip>false</skip>
           </configuration>
         </plugin>
         <plugin>
