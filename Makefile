@@ -19,9 +19,8 @@ check:                   ## formatting, static analysis, Javadoc and ShellCheck,
 
 test-ci: install         ## the slow tests that CI runs: failover, Testcontainers, the upgrade, the life cycle and Compose; needs root
 	scripts/install-engine.sh
-	MODULES='libraries tools' scripts/run-tests.sh test-ci-modules -Dgroups='ci & !newer-etcd' $(SLOW)
-	MODULES=system scripts/with-containers.sh scripts/run-tests.sh test-ci-system -Dgroups='ci & !newer-etcd & !alone' $(SLOW)
-	MODULES=system JOBS=1 scripts/with-containers.sh scripts/run-tests.sh test-ci-alone -Dgroups='ci & alone' $(SLOW)
+	scripts/with-containers.sh scripts/run-tests.sh test-ci -Dgroups='ci & !newer-etcd & !alone' $(SLOW)
+	MODULES=system JOBS=1 scripts/with-containers.sh scripts/run-tests.sh test-ci-alone -Dgroups='ci & alone'
 	MODULES=system scripts/run-tests.sh test-ci-newer-etcd -Dgroups='ci & newer-etcd' $(NEWER_ETCD)
 	scripts/with-containers.sh scripts/compose.sh check
 
