@@ -109,7 +109,7 @@ final class Backups {
           file,
           ByteBuffer.wrap(Arrays.copyOf(head, Math.min(head.length, SAMPLE_BYTES))),
           content.statedSize(),
-          lines > MAX_HEADER_LINES || head.length == Fingerprint.WINDOW_BYTES);
+          lines > MAX_HEADER_LINES || head.length == FileChecksum.WINDOW_BYTES);
     }
   }
 

@@ -117,7 +117,8 @@ public final class FileConfig {
       throw RsmException.fatal(
           path() + " has been rotated, so its source needs the setting " + ROTATED);
     }
-    return LogFollower.forConnector(path(), format(), after, Disk.LOCAL, System::nanoTime);
+    return new LogFollower(
+        path(), format(), after, ReaderOptions.forConnector(Disk.LOCAL, System::nanoTime));
   }
 
   /** Checks the rules between the {@link #readerSettings}. */
@@ -157,7 +158,7 @@ public final class FileConfig {
               ? LineSegments.open(path(), segmentBytes, disk)
               : LineApplier.open(path(), disk);
     }
-    return new FileCopy(path(), format(), config.originals().containsKey(FORMAT), file);
+    return new CopyGuard(path(), format(), config.originals().containsKey(FORMAT), file);
   }
 
   /**

@@ -130,9 +130,9 @@ final class FileContents {
       return channel;
     }
 
-    /** Returns as much of the first {@link Fingerprint#WINDOW_BYTES} as can be read. */
+    /** Returns as much of the first {@link FileChecksum#WINDOW_BYTES} as can be read. */
     byte[] head() throws IOException {
-      byte[] head = new byte[Fingerprint.WINDOW_BYTES];
+      byte[] head = new byte[FileChecksum.WINDOW_BYTES];
       int length = 0;
       try (InputStream in = stream(4096)) {
         for (int count = 0; count >= 0 && length < head.length; ) {
@@ -148,7 +148,7 @@ final class FileContents {
     /** Returns the offset at the end, or nothing for a gzip file that is incomplete or damaged. */
     Optional<FileOffset> end() throws IOException {
       if (encoding != Encoding.GZIP) {
-        return Optional.of(Fingerprint.read(channel, FileFormat.LINES, channel.size()).offset(0));
+        return Optional.of(FileChecksum.read(channel, FileFormat.LINES, channel.size()).offset(0));
       }
       Scan known = scans.get(version());
       return Optional.ofNullable((known == null ? scan(0) : known).end());
@@ -172,9 +172,9 @@ final class FileContents {
       if (encoding != Encoding.GZIP) {
         return encoding == Encoding.PLAIN
             && channel.size() >= offset.position()
-            && Fingerprint.matches(channel, FileFormat.LINES, offset);
+            && FileChecksum.matches(channel, FileFormat.LINES, offset);
       }
-      if (!Fingerprint.mayMatch(head(), offset)) {
+      if (!FileChecksum.mayMatch(head(), offset)) {
         return false;
       }
       Scan scan = scans.get(version());
@@ -182,7 +182,7 @@ final class FileContents {
         scan = scan(offset.position());
       }
       return scan.passed() != null
-          && Fingerprint.renumber(scan.passed(), offset.sequence()).equals(offset);
+          && FileChecksum.renumber(scan.passed(), offset.sequence()).equals(offset);
     }
 
     private Version version() {
@@ -193,7 +193,7 @@ final class FileContents {
      * Always reads to the end, where gzip has its checksum, so that one pass answers everything.
      */
     private Scan scan(long position) throws IOException {
-      Fingerprint read = Fingerprint.empty(FileFormat.LINES);
+      FileChecksum read = FileChecksum.empty(FileFormat.LINES);
       FileOffset passed = null;
       FileOffset end = null;
       byte[] piece = new byte[BUFFER_BYTES];

@@ -103,7 +103,7 @@ final class FileForms {
   private boolean isCompleteFormOf(ListedFile plain, ListedFile compressed) throws IOException {
     try (Content twin = contents.open(compressed)) {
       return twin.encoding() == Encoding.GZIP
-          && (plain.size() < Fingerprint.WINDOW_BYTES || plain.isNewerThan(compressed))
+          && (plain.size() < FileChecksum.WINDOW_BYTES || plain.isNewerThan(compressed))
           && twin.end().filter(end -> end.position() >= plain.size()).isPresent();
     }
   }

@@ -46,17 +46,15 @@ public final class FileLogReader implements CommittedLogReader {
    * @param ifMissing what to do if the file does not exist
    */
   public static FileLogReader open(Path path, long after, long offset, IfMissing ifMissing) {
+    return open(path, after, offset, ReaderOptions.plain(ifMissing));
+  }
+
+  private static FileLogReader open(Path path, long after, long offset, ReaderOptions options) {
     if (after < 0 || offset < 0) {
       throw new IllegalArgumentException("negative position: entry " + after + ", byte " + offset);
     }
     FileOffset start = new FileOffset(after, offset, FileOffset.NO_CHECKSUM);
-    return new FileLogReader(
-        new LogFollower(
-            path,
-            FileFormat.RECORDS,
-            start,
-            ifMissing == IfMissing.WAIT,
-            /* positionIsHint= */ true));
+    return new FileLogReader(new LogFollower(path, FileFormat.RECORDS, start, options));
   }
 
   /**
@@ -64,7 +62,7 @@ public final class FileLogReader implements CommittedLogReader {
    * replicate a log, because other readers may return entries that a power failure removes.
    */
   public static FileLogReader openDurable(Path path, long after) {
-    return new FileLogReader(open(path, after).follower.syncing(Disk.LOCAL));
+    return open(path, after, 0, ReaderOptions.durable());
   }
 
   @Override

@@ -42,9 +42,9 @@ final class FollowedFile implements OpenFile {
   /** Both are null until the header of the file is complete. */
   private EntryScanner scanner;
 
-  private Fingerprint fingerprint;
+  private FileChecksum checksum;
 
-  /** The returned entries that the fingerprint does not cover yet, or null. */
+  /** The returned entries that the checksum does not cover yet, or null. */
   private Frame uncovered;
 
   private long last;
@@ -120,7 +120,7 @@ final class FollowedFile implements OpenFile {
   }
 
   private void verify(FileOffset offset) throws IOException {
-    if (!Fingerprint.matches(channel, format, offset)) {
+    if (!FileChecksum.matches(channel, format, offset)) {
       long size = channel.size();
       String finding =
           size < offset.position() ? "has shrunk to " + size + " bytes" : "has other content now";
@@ -144,7 +144,7 @@ final class FollowedFile implements OpenFile {
     if (last >= base) {
       position = altered ? scanToStart() : startPosition();
     }
-    fingerprint = Fingerprint.read(channel, format, position);
+    checksum = FileChecksum.read(channel, format, position);
     if (last >= base && start.hasChecksum() && !altered) {
       verify(start);
     }
@@ -167,7 +167,7 @@ final class FollowedFile implements OpenFile {
     if (format != FileFormat.RECORDS || !start.hasChecksum()) {
       return false;
     }
-    long original = Fingerprint.read(channel, format, start.position()).sequenceOf(start);
+    long original = FileChecksum.read(channel, format, start.position()).sequenceOf(start);
     return original != start.sequence() && LogSearch.endsAt(channel, start.position(), original);
   }
 
@@ -206,8 +206,8 @@ final class FollowedFile implements OpenFile {
 
   @Override
   public FileOffset offsetAfter(long sequence) {
-    uncovered = fingerprint.addUpTo(sequence, uncovered, format);
-    return fingerprint.offset(sequence);
+    uncovered = checksum.addUpTo(sequence, uncovered, format);
+    return checksum.offset(sequence);
   }
 
   /** Returns the offset after all entries that were read, if any of them is in this file. */

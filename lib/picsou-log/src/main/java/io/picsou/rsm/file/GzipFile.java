@@ -16,7 +16,7 @@ import java.nio.channels.ClosedChannelException;
  */
 final class GzipFile implements OpenFile {
   private final InputStream in;
-  private final Fingerprint fingerprint = Fingerprint.empty(FileFormat.LINES);
+  private final FileChecksum checksum = FileChecksum.empty(FileFormat.LINES);
   private final LineScanner scanner;
 
   /** The content from {@link #windowStart} on. It includes the line that the scanner is at. */
@@ -25,7 +25,7 @@ final class GzipFile implements OpenFile {
   private long windowStart;
   private int windowLength;
 
-  /** The returned lines that the fingerprint does not cover yet, or null. */
+  /** The returned lines that the checksum does not cover yet, or null. */
   private Frame uncovered;
 
   private boolean isClosed;
@@ -54,13 +54,13 @@ final class GzipFile implements OpenFile {
   }
 
   private void skipToStart() throws IOException {
-    while (fingerprint.position() < scanner.offset()) {
-      long left = scanner.offset() - fingerprint.position();
+    while (checksum.position() < scanner.offset()) {
+      long left = scanner.offset() - checksum.position();
       byte[] piece = in.readNBytes((int) Math.min(left, FileBytes.PIECE_BYTES));
       if (piece.length == 0) {
         throw new EOFException("the file ends before byte " + scanner.offset());
       }
-      fingerprint.add(ByteBuffer.wrap(piece));
+      checksum.add(ByteBuffer.wrap(piece));
     }
   }
 
@@ -91,8 +91,8 @@ final class GzipFile implements OpenFile {
 
   @Override
   public FileOffset offsetAfter(long sequence) {
-    uncovered = fingerprint.addUpTo(sequence, uncovered, FileFormat.LINES);
-    return fingerprint.offset(sequence);
+    uncovered = checksum.addUpTo(sequence, uncovered, FileFormat.LINES);
+    return checksum.offset(sequence);
   }
 
   @Override

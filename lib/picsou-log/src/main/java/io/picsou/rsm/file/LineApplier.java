@@ -36,7 +36,7 @@ final class LineApplier implements EntryApplier {
 
   private final FileChannel channel;
   private final WrittenFile written;
-  private final Fingerprint fingerprint;
+  private final FileChecksum checksum;
   private final DuplicateCheck duplicates;
 
   /**
@@ -59,9 +59,9 @@ final class LineApplier implements EntryApplier {
     this.written = WrittenFile.of(path);
     this.size = channel.size();
     FileOffset saved = StoredOffset.load(LogCheckpoint.file(path)).orElse(null);
-    this.hadCheckpoint = saved != null && Fingerprint.matches(channel, FileFormat.LINES, saved);
-    this.fingerprint =
-        Fingerprint.read(channel, FileFormat.LINES, hadCheckpoint ? saved.position() : 0);
+    this.hadCheckpoint = saved != null && FileChecksum.matches(channel, FileFormat.LINES, saved);
+    this.checksum =
+        FileChecksum.read(channel, FileFormat.LINES, hadCheckpoint ? saved.position() : 0);
     this.last = hadCheckpoint ? saved.sequence() : base - 1;
     this.applied = base - 1;
     // A checkpoint that was read may not be durable yet. An empty file must not overwrite the
@@ -114,7 +114,7 @@ final class LineApplier implements EntryApplier {
 
   /** Returns the position after that line. */
   long position() {
-    return fingerprint.position();
+    return checksum.position();
   }
 
   /** Returns the size of the file, which is larger while it has lines from before a crash. */
@@ -157,7 +157,7 @@ final class LineApplier implements EntryApplier {
         throw noLine(entry, problem);
       }
     }
-    duplicates.verify(repeated, last, fingerprint.position());
+    duplicates.verify(repeated, last, checksum.position());
   }
 
   private RsmException noLine(Entry entry, String problem) {
@@ -183,19 +183,19 @@ final class LineApplier implements EntryApplier {
     requireWritable();
     try {
       requireNoOtherContent(lines);
-      FileBytes.write(channel, lines.duplicate(), fingerprint.position());
+      FileBytes.write(channel, lines.duplicate(), checksum.position());
     } catch (IOException e) {
       throw failed(e);
     }
-    fingerprint.add(lines);
-    size = Math.max(size, fingerprint.position());
+    checksum.add(lines);
+    size = Math.max(size, checksum.position());
     last = end;
   }
 
   private void requireNoOtherContent(ByteBuffer lines) throws IOException {
     ByteBuffer found =
-        ByteBuffer.allocate((int) Math.min(lines.limit(), size - fingerprint.position()));
-    FileBytes.read(channel, found, fingerprint.position());
+        ByteBuffer.allocate((int) Math.min(lines.limit(), size - checksum.position()));
+    FileBytes.read(channel, found, checksum.position());
     long line = last + 1;
     for (int at = 0; at < found.position(); at++) {
       if (found.get(at) != lines.get(at) && !(hadCheckpoint && found.get(at) == 0)) {
@@ -222,7 +222,7 @@ final class LineApplier implements EntryApplier {
   }
 
   private void saveCheckpoint() throws IOException {
-    StoredOffset.save(LogCheckpoint.file(path), fingerprint.offset(last), disk);
+    StoredOffset.save(LogCheckpoint.file(path), checksum.offset(last), disk);
     applied = last;
   }
 
@@ -246,11 +246,11 @@ final class LineApplier implements EntryApplier {
 
   @Override
   public void close() {
-    if (size > fingerprint.position()) {
+    if (size > checksum.position()) {
       LOG.warn(
           "{} has {} bytes after line {} that match no entry so far, so it may differ from its source",
           path,
-          size - fingerprint.position(),
+          size - checksum.position(),
           last);
     }
     try (lock) {

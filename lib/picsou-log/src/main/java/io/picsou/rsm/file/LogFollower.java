@@ -3,14 +3,14 @@ package io.picsou.rsm.file;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.file.FileLogReader.IfMissing;
+import io.picsou.rsm.file.ReaderOptions.Mode;
 import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
-import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.time.Duration;
 import java.util.NavigableSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -28,16 +28,14 @@ final class LogFollower extends PollingReader {
   /** How often an idle reader lists the directory, to notice that its next segment is missing. */
   private static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
-  /** How often an idle reader makes a network file system discard the file's cached size. */
-  static final Duration REVALIDATION_INTERVAL = Duration.ofSeconds(1);
-
-  /** How long a running connector waits for a program that is writing its file again. */
-  static final Duration REWRITE_TIMEOUT = Duration.ofSeconds(3);
-
-  private final Path path;
   private final FileFormat format;
-  private final boolean waitsIfMissing;
-  private final boolean positionIsHint;
+  private final ReaderOptions options;
+  private final LongSupplier nanoTime;
+
+  /** This is null if entries are returned before they are durable. */
+  private final ReaderSync sync;
+
+  private final FingerprintReader fingerprints;
   private final TornTailTracker tailTracker;
 
   /** The offset after all frames that were returned before the current or last poll. */
@@ -52,18 +50,6 @@ final class LogFollower extends PollingReader {
   private volatile boolean segmented;
   private boolean missing;
   private long nextListingNanos;
-  private boolean startsAtEarliest;
-  private Duration rewriteTimeout = Duration.ZERO;
-  private LongSupplier nanoTime = System::nanoTime;
-
-  /** This is null if entries are returned before they are durable. */
-  private ReaderSync sync;
-
-  /** Both are null unless this is the reader of a connector. */
-  private FingerprintReader fingerprints;
-
-  private Disk sharedDisk;
-
   private long revalidatedNanos;
   private volatile boolean awaitsPages;
 
@@ -75,44 +61,17 @@ final class LogFollower extends PollingReader {
 
   private long mismatchNanos;
 
-  LogFollower(
-      Path path,
-      FileFormat format,
-      FileOffset after,
-      boolean waitsIfMissing,
-      boolean positionIsHint) {
-    this.path = path;
+  LogFollower(Path path, FileFormat format, FileOffset after, ReaderOptions options) {
+    super(path);
     this.format = format;
+    this.options = options;
+    this.nanoTime = options.nanoTime();
+    this.sync = options.mode() == Mode.PLAIN ? null : new ReaderSync(path, options.disk());
+    this.fingerprints = new FingerprintReader(path, format);
+    this.tailTracker = new TornTailTracker(path);
     this.offset = after;
     this.position = after.sequence() == 0 ? format.headerBytes() : after.position();
-    this.waitsIfMissing = waitsIfMissing;
-    this.positionIsHint = positionIsHint;
-    this.tailTracker = new TornTailTracker(path);
-  }
-
-  /**
-   * Creates a reader that waits for its file, also briefly while that is written again. Without an
-   * offset, it starts at the first entry that has not been trimmed. It returns only durable entries
-   * whose bytes are final.
-   */
-  static LogFollower forConnector(
-      Path path, FileFormat format, FileOffset after, Disk disk, LongSupplier nanoTime) {
-    LogFollower follower =
-        new LogFollower(
-            path, format, after, /* waitsIfMissing= */ true, /* positionIsHint= */ false);
-    follower.startsAtEarliest = true;
-    follower.rewriteTimeout = REWRITE_TIMEOUT;
-    follower.nanoTime = nanoTime;
-    follower.fingerprints = new FingerprintReader(path, format);
-    follower.sharedDisk = disk;
-    follower.revalidatedNanos = nanoTime.getAsLong();
-    return follower.syncing(disk);
-  }
-
-  /** Makes this reader return only durable entries. Call it before the first read. */
-  LogFollower syncing(Disk disk) {
-    sync = new ReaderSync(path, disk);
-    return this;
+    this.revalidatedNanos = nanoTime.getAsLong();
   }
 
   @Override
@@ -144,35 +103,28 @@ final class LogFollower extends PollingReader {
         mismatchNanos = nanoTime.getAsLong();
       }
       mismatch = e.getMessage();
-      if (!recognized || nanoTime.getAsLong() - mismatchNanos >= rewriteTimeout.toNanos()) {
+      boolean mayBeRewritten = recognized && options.isForConnector();
+      if (!mayBeRewritten || nanoTime.getAsLong() - mismatchNanos >= REWRITE_TIMEOUT.toNanos()) {
         throw e;
       }
       return null;
-    } catch (ClosedByInterruptException e) {
-      closeReplaced();
-      closeFile();
-      Thread.interrupted();
-      throw (InterruptedException) new InterruptedException("while reading " + path).initCause(e);
     } catch (IOException e) {
       closeReplaced(); // On NFS, a deleted file cannot be read any more.
       closeFile();
-      if (isClosed()) {
-        return null;
-      }
-      throw new RsmException(
-          "cannot read %s after entry %d: %s".formatted(path, offset.sequence(), e), true, e);
+      throwUnlessClosed(e, "entry " + offset.sequence());
+      return null;
     }
   }
 
   private void afterRead(Frame frame) throws IOException {
-    if (fingerprints == null) {
+    if (!options.isForConnector()) {
       return;
     }
     if (frame != null) {
       fingerprints.advanceTo(frame.last(), file.channelIfFirst());
     } else if (nanoTime.getAsLong() - revalidatedNanos >= REVALIDATION_INTERVAL.toNanos()) {
       revalidatedNanos = nanoTime.getAsLong();
-      file.revalidate(sharedDisk);
+      file.revalidate(options.disk());
     }
   }
 
@@ -256,7 +208,7 @@ final class LogFollower extends PollingReader {
   private FollowedFile openOneOf(NavigableSet<Long> bases) throws IOException {
     long needed = offset.sequence() + 1;
     Long base = bases.isEmpty() ? Long.valueOf(1) : bases.floor(needed);
-    if (base == null && needed == 1 && startsAtEarliest) {
+    if (base == null && needed == 1 && options.isForConnector()) {
       return openEarliest(bases.first());
     }
     if (base == null) {
@@ -283,9 +235,10 @@ final class LogFollower extends PollingReader {
 
   private FollowedFile follow(Path named, long base, FileOffset start) throws IOException {
     UnwrittenPages pages =
-        sharedDisk == null
-            ? UnwrittenPages.ignored()
-            : UnwrittenPages.of(named, sharedDisk, nanoTime);
+        options.isForConnector()
+            ? UnwrittenPages.of(named, options.disk(), nanoTime)
+            : UnwrittenPages.ignored();
+    boolean positionIsHint = !options.isForConnector();
     return new FollowedFile(named, format, base, start, positionIsHint, sync, pages);
   }
 
@@ -293,7 +246,7 @@ final class LogFollower extends PollingReader {
     if (recognized && offset.sequence() > 0) {
       throw FollowedFile.removed(path, offset.sequence());
     }
-    if (!waitsIfMissing) {
+    if (options.ifMissing() != IfMissing.WAIT) {
       throw RsmException.fatal("log " + path + " does not exist; check file.path");
     }
     if (!missing) {
@@ -313,7 +266,7 @@ final class LogFollower extends PollingReader {
 
   @Override
   public LogFingerprint fingerprint() {
-    return fingerprints == null ? LogFingerprint.UNKNOWN : fingerprints.fingerprint();
+    return fingerprints.fingerprint();
   }
 
   @Override
@@ -363,15 +316,5 @@ final class LogFollower extends PollingReader {
     FollowedFile open = file;
     file = null;
     release(open);
-  }
-
-  private void release(FollowedFile open) {
-    if (open != null) {
-      try {
-        open.close();
-      } catch (IOException e) {
-        throw new RsmException("cannot close " + path + ": " + e, false, e);
-      }
-    }
   }
 }

@@ -1,13 +1,24 @@
 package io.picsou.rsm.file;
 
 import io.picsou.core.entry.Frame;
+import io.picsou.rsm.RsmException;
 import io.picsou.rsm.internal.ResumableFileReader;
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Waits for new entries by polling, which also works on network file systems. */
 abstract class PollingReader implements ResumableFileReader {
+  /** How often an idle reader makes a network file system discard the file's cached size. */
+  static final Duration REVALIDATION_INTERVAL = Duration.ofSeconds(1);
+
+  /** How long a running connector waits for a program that is writing its file again. */
+  static final Duration REWRITE_TIMEOUT = Duration.ofSeconds(3);
+
   /**
    * The bounds of the time between two polls of the file, which doubles while there is nothing new.
    */
@@ -15,7 +26,13 @@ abstract class PollingReader implements ResumableFileReader {
 
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
+  final Path path;
+
   private final CountDownLatch closed = new CountDownLatch(1);
+
+  PollingReader(Path path) {
+    this.path = path;
+  }
 
   /** Reads the next entries without waiting. */
   abstract Frame poll(int maxBytes) throws InterruptedException;
@@ -38,6 +55,34 @@ abstract class PollingReader implements ResumableFileReader {
       frame = poll(maxBytes);
     }
     return frame;
+  }
+
+  /**
+   * Reports a failed poll as an interruption, or as an error that the caller may retry.
+   *
+   * @param last names the last entry that was read
+   */
+  final void throwUnlessClosed(IOException failure, String last) throws InterruptedException {
+    if (failure instanceof ClosedByInterruptException) {
+      Thread.interrupted();
+      throw (InterruptedException)
+          new InterruptedException("while reading " + path).initCause(failure);
+    }
+    if (!isClosed()) {
+      throw new RsmException(
+          "cannot read %s after %s: %s".formatted(path, last, failure), true, failure);
+    }
+  }
+
+  /** Closes a file, unless it is null. */
+  final void release(Closeable file) {
+    try {
+      if (file != null) {
+        file.close();
+      }
+    } catch (IOException e) {
+      throw new RsmException("cannot close " + path + ": " + e, false, e);
+    }
   }
 
   final boolean isClosed() {

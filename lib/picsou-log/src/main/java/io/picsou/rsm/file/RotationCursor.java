@@ -93,7 +93,7 @@ final class RotationCursor implements Closeable {
   private volatile boolean isMissing;
   private final Wait<Path> switching = new Wait<>(SWITCH_TIME);
   private final Wait<Set<ListedFile>> settling = new Wait<>(SETTLING_TIME);
-  private final Wait<String> skipping = new Wait<>(LogFollower.REWRITE_TIMEOUT);
+  private final Wait<String> skipping = new Wait<>(PollingReader.REWRITE_TIMEOUT);
 
   /** The temporary files that have stayed for the {@link #SETTLING_TIME}. */
   private Set<ListedFile> leftovers = Set.of();

@@ -9,7 +9,6 @@ import io.picsou.rsm.file.FileContents.Encoding;
 import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -34,7 +33,6 @@ final class RotationFollower extends PollingReader {
 
   private static final byte[] NO_BYTES = {};
 
-  private final Path path;
   private final Map<String, ?> givenFields;
   private final RotationCursor cursor;
   private final Disk disk;
@@ -85,7 +83,7 @@ final class RotationFollower extends PollingReader {
       Map<String, ?> fields,
       Disk disk,
       LongSupplier nanoTime) {
-    this.path = path;
+    super(path);
     this.givenFields = fields;
     this.cursor = new RotationCursor(path, pattern, new FileContents(this::isClosed), nanoTime);
     this.disk = disk;
@@ -120,17 +118,10 @@ final class RotationFollower extends PollingReader {
       cursor.expireListing();
       failIfLasting(e.getMessage());
       return null;
-    } catch (ClosedByInterruptException e) {
-      closeFile();
-      Thread.interrupted();
-      throw (InterruptedException) new InterruptedException("while reading " + path).initCause(e);
     } catch (IOException e) {
       closeFile();
-      if (isClosed()) {
-        return null;
-      }
-      throw new RsmException(
-          "cannot read %s after line %d: %s".formatted(path, offset.sequence(), e), true, e);
+      throwUnlessClosed(e, "line " + offset.sequence());
+      return null;
     } finally {
       polling.unlock();
       if (isClosed()) {
@@ -147,7 +138,7 @@ final class RotationFollower extends PollingReader {
                 + " committed. %s Do not reset the offsets. See"
                 + " docs/troubleshooting.md#a-rotated-file-is-missing")
             .formatted(path, Math.max(skipUpTo, offset.sequence()), finding);
-    if (hasPassed(LogFollower.REWRITE_TIMEOUT, problemNanos)) {
+    if (hasPassed(REWRITE_TIMEOUT, problemNanos)) {
       throw new ReplacedLogException(problem);
     }
   }
@@ -175,7 +166,7 @@ final class RotationFollower extends PollingReader {
       offsetMarks = marks;
       lastRead = 0;
     }
-    if (hasPassed(LogFollower.REVALIDATION_INTERVAL, checkedNanos)) {
+    if (hasPassed(REVALIDATION_INTERVAL, checkedNanos)) {
       if (file instanceof FollowedFile growing) {
         growing.revalidate(disk);
       }
@@ -260,7 +251,7 @@ final class RotationFollower extends PollingReader {
     if (offset.position() == 0) {
       long skipped =
           givenFields.containsKey(FILE) ? RotationMarks.number(givenFields, LINE, 1) - 1 : 0;
-      after = Fingerprint.renumber(afterLines(skipped), offset.sequence());
+      after = FileChecksum.renumber(afterLines(skipped), offset.sequence());
       first = Math.max(0, offset.sequence() + 1 - skipped);
     }
     if (first == 1 && after.sequence() > 0) {
@@ -411,12 +402,8 @@ final class RotationFollower extends PollingReader {
     if (polling.tryLock()) {
       try {
         tailTracker.onClose();
-        if (file != null) {
-          file.close(); // The offsets of the last frame may still be needed.
-        }
-        cursor.close();
-      } catch (IOException e) {
-        throw new RsmException("cannot close " + path + ": " + e, false, e);
+        release(file); // It stays in its field, because the last frame's offsets may be needed.
+        release(cursor);
       } finally {
         polling.unlock();
       }
@@ -426,11 +413,11 @@ final class RotationFollower extends PollingReader {
   private void closeFile() {
     OpenFile open = file;
     file = null;
-    try (cursor;
-        open) {
-      lastRead = 0;
-    } catch (IOException e) {
-      throw new RsmException("cannot close " + path + ": " + e, false, e);
+    lastRead = 0;
+    try {
+      release(open);
+    } finally {
+      release(cursor);
     }
   }
 }

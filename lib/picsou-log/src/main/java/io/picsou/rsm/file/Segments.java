@@ -111,7 +111,7 @@ final class Segments {
       return StoredOffset.load(trimmedFile(log, base));
     }
     try (FileChannel file = FileChannel.open(file(log, previous), READ)) {
-      return Optional.of(Fingerprint.read(file, FileFormat.RECORDS, file.size()).offset(base - 1));
+      return Optional.of(FileChecksum.read(file, FileFormat.RECORDS, file.size()).offset(base - 1));
     }
   }
 

@@ -9,8 +9,8 @@
  * from corruption. A {@code LogCheckpoint} saves scanning a large file from its start.
  *
  * <p>Text files are read by {@code LineScanner} and written by {@code LineApplier}. In both
- * formats, a {@code Fingerprint} detects that a file is no longer the one that was read, and {@code
- * DurableScanner} keeps a source from sending entries that are not on disk yet. {@code
+ * formats, a {@code FileChecksum} detects that a file is no longer the one that was read, and
+ * {@code DurableScanner} keeps a source from sending entries that are not on disk yet. {@code
  * FingerprintReader} computes the log's {@code LogFingerprint}.
  *
  * <p>A rotated text log (docs/connectors/rotation.md) is read by {@code RotationFollower}, through

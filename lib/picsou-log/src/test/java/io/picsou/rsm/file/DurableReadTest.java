@@ -32,7 +32,8 @@ class DurableReadTest {
   }
 
   private LogFollower reader(FileFormat format) {
-    return LogFollower.forConnector(log, format, FileOffset.after(0), disk, () -> 0);
+    return new LogFollower(
+        log, format, FileOffset.after(0), ReaderOptions.forConnector(disk, () -> 0));
   }
 
   private void append(String text) {

@@ -37,7 +37,8 @@ class LinesTest {
   }
 
   private LogFollower reader(FileOffset after) {
-    return new LogFollower(text, FileFormat.LINES, after, true, false);
+    return new LogFollower(
+        text, FileFormat.LINES, after, ReaderOptions.plain(FileLogReader.IfMissing.WAIT));
   }
 
   private static Frame line(long sequence, String payload) {

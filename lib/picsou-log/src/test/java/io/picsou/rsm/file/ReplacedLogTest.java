@@ -43,12 +43,13 @@ class ReplacedLogTest {
   }
 
   private static LogFollower reader(Path path, FileFormat format, FileOffset after) {
-    return new LogFollower(path, format, after, true, false);
+    return new LogFollower(path, format, after, ReaderOptions.plain(FileLogReader.IfMissing.WAIT));
   }
 
   private static FileOffset next(Path path, FileFormat format, FileOffset after)
       throws InterruptedException {
-    try (LogFollower reader = reader(path, format, after)) {
+    try (LogFollower reader =
+        new LogFollower(path, format, after, ReaderOptions.forConnector(Disk.LOCAL, () -> 0))) {
       return reader.offsetAfter(reader.read(1000, Logs.NOW).last());
     }
   }
@@ -133,7 +134,8 @@ class ReplacedLogTest {
     Path log = write("log", format, 0, "one");
     AtomicLong now = new AtomicLong();
     try (LogFollower running =
-        LogFollower.forConnector(log, format, FileOffset.after(0), Disk.LOCAL, now::get)) {
+        new LogFollower(
+            log, format, FileOffset.after(0), ReaderOptions.forConnector(Disk.LOCAL, now::get))) {
       Logs.readAll(running, 1000);
       Files.move(write("new", format, 0, "one", "two"), log, StandardCopyOption.ATOMIC_MOVE);
       assertThat(Logs.readAll(running, 1000)).map(Entry::sequence).containsExactly(2L);
@@ -150,7 +152,7 @@ class ReplacedLogTest {
       Files.write(
           log, Files.readAllBytes(write("other", format, 0, "uno", "two", "three", "four")));
       assertThat(running.read(1000, Logs.NOW)).isNull();
-      now.addAndGet(LogFollower.REWRITE_TIMEOUT.toNanos());
+      now.addAndGet(PollingReader.REWRITE_TIMEOUT.toNanos());
       assertThatThrownBy(() -> running.read(1, Logs.NOW)).hasMessageContaining("rotated");
     }
   }

@@ -289,7 +289,7 @@ class RotationHistoryTest {
     private void start() {
       startSource();
       sink =
-          new FileCopy(
+          new CopyGuard(
               copy,
               FileFormat.LINES,
               /* isFormatChosen= */ true,

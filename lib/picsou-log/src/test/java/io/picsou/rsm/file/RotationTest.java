@@ -84,7 +84,7 @@ class RotationTest {
         offset = reader.offsetAfter(frame.last());
         fields = reader.offsetFields();
       }
-      now += LogFollower.REWRITE_TIMEOUT.toNanos();
+      now += PollingReader.REWRITE_TIMEOUT.toNanos();
     }
     return lines;
   }

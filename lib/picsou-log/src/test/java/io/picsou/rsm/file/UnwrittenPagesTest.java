@@ -55,7 +55,8 @@ class UnwrittenPagesTest {
             return fileSystem;
           }
         };
-    return LogFollower.forConnector(log(), format, FileOffset.after(0), disk, () -> now);
+    return new LogFollower(
+        log(), format, FileOffset.after(0), ReaderOptions.forConnector(disk, () -> now));
   }
 
   private void write(byte[] whole, int from, int to) throws IOException {
@@ -162,13 +163,16 @@ class UnwrittenPagesTest {
           return FileChannel.open(file, options);
         };
     try (LogFollower reader =
-        LogFollower.forConnector(
-            log(), FileFormat.LINES, FileOffset.after(0), counting, () -> now)) {
+        new LogFollower(
+            log(),
+            FileFormat.LINES,
+            FileOffset.after(0),
+            ReaderOptions.forConnector(counting, () -> now))) {
       for (int second = 0; second < 3; second++) {
         Logs.readAll(reader, MAX_BYTES);
         Logs.readAll(reader, MAX_BYTES);
         assertThat(opened).hasValue(1 + second);
-        now += LogFollower.REVALIDATION_INTERVAL.toNanos();
+        now += PollingReader.REVALIDATION_INTERVAL.toNanos();
       }
     }
   }

@@ -1,7 +1,7 @@
 package io.picsou.connect.source.internal.capture;
 
 import com.google.protobuf.ByteString;
-import io.picsou.rsm.etcd.internal.capture.Fingerprint;
+import io.picsou.rsm.etcd.internal.capture.ChangeChecksum;
 import io.picsou.rsm.etcd.internal.capture.Position;
 import io.picsou.rsm.etcd.keys.KeyText;
 import java.util.LinkedHashMap;
@@ -99,7 +99,7 @@ public record CaptureOffset(Position position, boolean tombstoneDue, String sett
               inRevision ? (int) number(offset, INDEX, 0, Integer.MAX_VALUE) : Position.WHOLE,
               snapshot(offset, revision),
               offset.containsKey(LAST_CHANGE)
-                  ? Fingerprint.parse(text(offset, LAST_CHANGE))
+                  ? ChangeChecksum.parse(text(offset, LAST_CHANGE))
                   : null);
       String settings =
           offset.containsKey(SETTINGS) ? Coverage.parse(text(offset, SETTINGS)).text() : null;
@@ -122,7 +122,7 @@ public record CaptureOffset(Position position, boolean tombstoneDue, String sett
         number(offset, SNAPSHOT_REVISION, 1, revision), KeyText.parse(text(offset, SNAPSHOT_KEY)));
   }
 
-  private static boolean tombstoneDue(Map<String, ?> offset, Fingerprint lastChange) {
+  private static boolean tombstoneDue(Map<String, ?> offset, ChangeChecksum lastChange) {
     if (!offset.containsKey(TOMBSTONE_DUE)) {
       return false;
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
-import io.picsou.rsm.etcd.internal.capture.Fingerprint;
+import io.picsou.rsm.etcd.internal.capture.ChangeChecksum;
 import io.picsou.rsm.etcd.internal.capture.Position;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -22,8 +22,8 @@ class CaptureOffsetTest {
   private static CaptureOffset offset(Random random) {
     long revision = 2 + (random.nextLong() >>> (2 + random.nextInt(62)));
     boolean deleted = random.nextBoolean();
-    Fingerprint last =
-        new Fingerprint(
+    ChangeChecksum last =
+        new ChangeChecksum(
             revision, deleted ? "deleted" : "%08x".formatted(random.nextInt()), key(random, 1));
     Position position =
         new Position(

@@ -77,7 +77,7 @@ public final class ChangeStream {
     this.captured = captured;
     this.mode = mode;
     // A key that is now excluded changes unnoticed, which would later look like a restore.
-    Fingerprint last = position == null ? null : position.lastChange();
+    ChangeChecksum last = position == null ? null : position.lastChange();
     this.position =
         last == null || captured.contains(last.key()) ? position : position.withLastChange(null);
     this.idleKeys = new IdleKeys(connection, captured, this.position, digest);
@@ -251,7 +251,7 @@ public final class ChangeStream {
       if (!lastEvent.includes(eventRevision, eventIndex)) {
         position = position.at(eventRevision, endsRevision ? Position.WHOLE : eventIndex);
         if (captured.contains(kv.getKey())) {
-          position = position.withLastChange(Fingerprint.of(kv));
+          position = position.withLastChange(ChangeChecksum.of(kv));
           changes.add(change(events.get(i)));
           idleKeys.onChange();
         }

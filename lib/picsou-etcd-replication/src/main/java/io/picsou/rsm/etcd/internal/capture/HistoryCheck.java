@@ -38,7 +38,7 @@ record HistoryCheck(Connection connection, ByteString probeKey) {
           "it is at revision %d, but was read up to revision %d"
               .formatted(current.getRevision(), position.revision()));
     }
-    Fingerprint last = position.lastChange();
+    ChangeChecksum last = position.lastChange();
     // A user may have set the offset's revision to before that change.
     if (last != null && last.revision() <= position.revision() && !has(last, position)) {
       throw restored(
@@ -61,7 +61,7 @@ record HistoryCheck(Connection connection, ByteString probeKey) {
     return Long.toHexString(header.getClusterId());
   }
 
-  private boolean has(Fingerprint change, Position position) {
+  private boolean has(ChangeChecksum change, Position position) {
     KeyValue then = read(change.key(), change.revision());
     if (then == null) {
       // No later change was delivered, so the key must have the same state at the position. If that

@@ -43,7 +43,7 @@ public record KeyDigest(long revision, long hash) {
     private final Page.Reader pages;
     private final Hasher hasher = Hashing.sha256().newHasher();
 
-    Scan(Connection connection, KeyIntervals keys, Fingerprint lastChange, long revision) {
+    Scan(Connection connection, KeyIntervals keys, ChangeChecksum lastChange, long revision) {
       this.revision = revision;
       this.pages =
           new KeyPages(next -> read(connection, next.get()))

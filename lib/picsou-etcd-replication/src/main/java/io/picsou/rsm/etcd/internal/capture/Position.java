@@ -13,7 +13,7 @@ import com.google.protobuf.ByteString;
  * @param lastChange the newest change that was delivered, or null if there is none
  */
 public record Position(
-    String clusterId, long revision, int index, Snapshot snapshot, Fingerprint lastChange) {
+    String clusterId, long revision, int index, Snapshot snapshot, ChangeChecksum lastChange) {
   /** The index of a revision that was delivered completely. */
   public static final int WHOLE = -1;
 
@@ -55,7 +55,7 @@ public record Position(
     return new Position(clusterId, revision, index, newSnapshot, lastChange);
   }
 
-  Position withLastChange(Fingerprint change) {
+  Position withLastChange(ChangeChecksum change) {
     return new Position(clusterId, revision, index, snapshot, change);
   }
 }

@@ -56,9 +56,9 @@ final class SnapshotScan {
       position =
           position.withSnapshot(
               lastKey ? null : new Position.Snapshot(start, KeyInterval.after(each.getKey())));
-      Fingerprint newest = position.lastChange();
+      ChangeChecksum newest = position.lastChange();
       if (newest == null || newest.revision() < each.getModRevision()) {
-        position = position.withLastChange(Fingerprint.of(each));
+        position = position.withLastChange(ChangeChecksum.of(each));
       }
       changes.add(new Change(Change.Kind.READ, each.getKey(), null, each, start, 0, position));
     }

@@ -522,7 +522,7 @@ class ChangeStreamModelTest {
     ByteString prefix = ByteString.copyFromUtf8("a/");
     ModelEtcd etcd = new ModelEtcd(new Random(1), prefix);
     etcd.write(Map.of("a/x", "v"));
-    Fingerprint last = Fingerprint.of(etcd.events(2).get(0).getKv());
+    ChangeChecksum last = ChangeChecksum.of(etcd.events(2).get(0).getKv());
 
     assertThat(new KeyDigest.Scan(etcd, KeyIntervals.ofPrefixes(List.of(prefix)), last, 2).next())
         .hasToString("2:c9ea2875ce20ee43");

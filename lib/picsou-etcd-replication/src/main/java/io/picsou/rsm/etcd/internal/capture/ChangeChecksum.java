@@ -15,14 +15,14 @@ import java.util.zip.CRC32C;
  *
  * @param digest the checksum of a put in hexadecimal, or {@link #DELETED}
  */
-public record Fingerprint(long revision, String digest, ByteString key) {
+public record ChangeChecksum(long revision, String digest, ByteString key) {
   private static final String DELETED = "deleted";
   private static final Pattern FORMAT =
       Pattern.compile("([1-9][0-9]{0,18}) ([0-9a-f]{8}|" + DELETED + ") (\\S+)");
 
-  /** Returns the fingerprint of a key's state. The key of a deletion has version 0. */
-  static Fingerprint of(KeyValue kv) {
-    return new Fingerprint(kv.getModRevision(), digest(kv), kv.getKey());
+  /** Returns the checksum of a key's state. The key of a deletion has version 0. */
+  static ChangeChecksum of(KeyValue kv) {
+    return new ChangeChecksum(kv.getModRevision(), digest(kv), kv.getKey());
   }
 
   private static String digest(KeyValue kv) {
@@ -42,12 +42,12 @@ public record Fingerprint(long revision, String digest, ByteString key) {
    *
    * @throws IllegalArgumentException if the text has another form
    */
-  public static Fingerprint parse(String text) {
+  public static ChangeChecksum parse(String text) {
     Matcher matcher = FORMAT.matcher(text);
     if (!matcher.matches()) {
       throw new IllegalArgumentException("'" + text + "' is not a revision, a digest and a key");
     }
-    return new Fingerprint(
+    return new ChangeChecksum(
         Long.parseLong(matcher.group(1)), matcher.group(2), KeyText.parse(matcher.group(3)));
   }
 

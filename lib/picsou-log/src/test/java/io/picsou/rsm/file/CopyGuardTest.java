@@ -18,7 +18,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Readers and copies derive the same fingerprint from a log, in whatever form they hold it. */
-class FileCopyTest {
+class CopyGuardTest {
   @TempDir Path directory;
 
   /** Returns entries of a log that has the same first ten lines as all others. */
@@ -38,11 +38,12 @@ class FileCopyTest {
   private static CopyOfLog open(Path path, FileFormat format) {
     EntryApplier file =
         format == FileFormat.LINES ? LineApplier.open(path, Disk.LOCAL) : FileApplier.open(path);
-    return new FileCopy(path, format, /* isFormatChosen= */ true, file);
+    return new CopyGuard(path, format, /* isFormatChosen= */ true, file);
   }
 
   private static LogFollower reader(Path path, FileFormat format, long after) {
-    return LogFollower.forConnector(path, format, FileOffset.after(after), Disk.LOCAL, () -> 0);
+    return new LogFollower(
+        path, format, FileOffset.after(after), ReaderOptions.forConnector(Disk.LOCAL, () -> 0));
   }
 
   @ParameterizedTest

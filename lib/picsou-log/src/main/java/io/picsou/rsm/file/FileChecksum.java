@@ -14,7 +14,7 @@ import java.util.zip.CRC32;
  *
  * <p>The value is stored in offsets, so its definition must never change. Not thread-safe.
  */
-final class Fingerprint {
+final class FileChecksum {
   static final int WINDOW_BYTES = 16 << 10;
 
   private static final long MASK = (1L << 52) - 1;
@@ -27,22 +27,22 @@ final class Fingerprint {
   private CRC32 lastWindow = new CRC32();
   private long length;
 
-  private Fingerprint(int headerBytes) {
+  private FileChecksum(int headerBytes) {
     this.headerBytes = headerBytes;
   }
 
-  static Fingerprint empty(FileFormat format) {
-    return new Fingerprint(format.headerBytes());
+  static FileChecksum empty(FileFormat format) {
+    return new FileChecksum(format.headerBytes());
   }
 
-  /** Reads the fingerprint of a file up to a position. */
-  static Fingerprint read(FileChannel file, FileFormat format, long position) throws IOException {
-    Fingerprint print = new Fingerprint(format.headerBytes());
-    long end = Math.max(0, position - print.headerBytes);
-    print.addUpTo(file, Math.min(end, WINDOW_BYTES));
-    print.length = Math.max(print.length, (end / WINDOW_BYTES - 1) * WINDOW_BYTES);
-    print.addUpTo(file, end);
-    return print;
+  /** Reads the checksum of a file up to a position. */
+  static FileChecksum read(FileChannel file, FileFormat format, long position) throws IOException {
+    FileChecksum checksum = new FileChecksum(format.headerBytes());
+    long end = Math.max(0, position - checksum.headerBytes);
+    checksum.addUpTo(file, Math.min(end, WINDOW_BYTES));
+    checksum.length = Math.max(checksum.length, (end / WINDOW_BYTES - 1) * WINDOW_BYTES);
+    checksum.addUpTo(file, end);
+    return checksum;
   }
 
   /** Returns whether a file has the bytes from which an offset's checksum was computed. */
@@ -57,9 +57,9 @@ final class Fingerprint {
    */
   static boolean mayMatch(byte[] firstWindow, FileOffset offset) {
     int length = (int) Math.min(WINDOW_BYTES, offset.position());
-    Fingerprint print = empty(FileFormat.LINES);
-    print.add(ByteBuffer.wrap(firstWindow, 0, Math.min(length, firstWindow.length)));
-    long differing = print.offset(offset.sequence()).checksum() ^ offset.checksum();
+    FileChecksum checksum = empty(FileFormat.LINES);
+    checksum.add(ByteBuffer.wrap(firstWindow, 0, Math.min(length, firstWindow.length)));
+    long differing = checksum.offset(offset.sequence()).checksum() ^ offset.checksum();
     return firstWindow.length >= length && differing >>> Integer.SIZE == 0;
   }
 

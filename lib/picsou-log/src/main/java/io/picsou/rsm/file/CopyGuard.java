@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
  * Keeps a file from continuing in another log. The file's own first entries identify its log, so
  * this depends on no offset or name.
  */
-final class FileCopy implements CopyOfLog {
-  private static final Logger LOG = LoggerFactory.getLogger(FileCopy.class);
+final class CopyGuard implements CopyOfLog {
+  private static final Logger LOG = LoggerFactory.getLogger(CopyGuard.class);
 
   private final Path path;
   private final EntryApplier file;
@@ -27,7 +27,7 @@ final class FileCopy implements CopyOfLog {
   /** Whether the user has chosen the format, or has been warned of the default. */
   private boolean isFormatKnown;
 
-  FileCopy(Path path, FileFormat format, boolean isFormatChosen, EntryApplier file) {
+  CopyGuard(Path path, FileFormat format, boolean isFormatChosen, EntryApplier file) {
     this.isFormatKnown = isFormatChosen;
     this.path = path;
     this.file = file;
