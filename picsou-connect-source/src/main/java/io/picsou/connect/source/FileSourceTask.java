@@ -10,6 +10,7 @@ import io.picsou.rsm.internal.ResumableFileReader;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.apache.kafka.common.config.AbstractConfig;
 
@@ -62,10 +63,16 @@ public final class FileSourceTask extends LogSourceTask {
     fileFields = file.offsetFields();
   }
 
-  /** Keeps {@code picsou run} from taking a short wait for the end of the log. */
+  /** A trickle of entries waits in the file, so that it costs one fsync per poll. */
   @Override
-  long lagEntries() {
-    return file.awaitsFinalBytes() ? 1 : 0;
+  UnreadEntries unread() {
+    long bytes = file.unreadBytes();
+    return new UnreadEntries(
+        bytes > 0,
+        bytes < Math.min(TRICKLE_BYTES, maxBytes / 32),
+        file.awaitsFinalBytes()
+            ? Optional.of("the next entry is held back until its bytes are final")
+            : Optional.empty());
   }
 
   @Override
@@ -74,19 +81,8 @@ public final class FileSourceTask extends LogSourceTask {
   }
 
   @Override
-  boolean hasUnreadEntries() {
-    return file.unreadBytes() > 0;
-  }
-
-  @Override
   boolean readsMayBlock() {
     return true;
-  }
-
-  /** A trickle of entries waits in the file, so that it costs one fsync per poll. */
-  @Override
-  boolean isCaughtUp() {
-    return file.unreadBytes() < Math.min(TRICKLE_BYTES, maxBytes / 32);
   }
 
   @Override

@@ -72,19 +72,9 @@ abstract class LogSourceTask extends ReplicaSourceTask {
   /** Called for each frame that was read, before {@link #offset} is called for its records. */
   void onRead(Frame frame) {}
 
-  /** Returns the number of entries that the log is known to have after the last one read. */
-  long lagEntries() {
-    return 0;
-  }
-
-  /** Returns whether the reader only waits for new entries, and buffers them by itself. */
-  boolean isCaughtUp() {
-    return false;
-  }
-
-  /** Returns whether the log has data that was not read. Any thread may call it. */
-  boolean hasUnreadEntries() {
-    return false;
+  /** Returns what the log has after the last entry that was read. Any thread may call it. */
+  UnreadEntries unread() {
+    return UnreadEntries.UNKNOWN;
   }
 
   @Override
@@ -94,12 +84,12 @@ abstract class LogSourceTask extends ReplicaSourceTask {
 
   @Override
   final long position() {
-    return lastRead + (hasUnreadEntries() ? 1 : 0);
+    return lastRead + (unread().isReadable() ? 1 : 0);
   }
 
   @Override
   final boolean maySleep() {
-    return remainder == null && isCaughtUp();
+    return remainder == null && unread().canWait();
   }
 
   /** Returns what to do if the log cannot be read, or null if the reader reports that itself. */
@@ -167,13 +157,12 @@ abstract class LogSourceTask extends ReplicaSourceTask {
       return null;
     }
     String outage = current.outage();
-    long lag = lagEntries();
-    return outage == null && lag > 0 ? lag + " entries have not arrived yet" : outage;
+    return outage == null ? unread().awaited().orElse(null) : outage;
   }
 
   @Override
   public final boolean hasBacklog() {
-    return remainder != null || hasUnreadEntries();
+    return remainder != null || unread().isReadable();
   }
 
   /** Returns the next frame, with at most {@code maxRecords} entries, or null. */

@@ -11,6 +11,7 @@ import io.picsou.rsm.RsmException;
 import java.lang.management.ManagementFactory;
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import javax.management.MBeanServer;
 import javax.management.ObjectName;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -157,8 +158,8 @@ class LogSourceTaskTest {
     }
 
     @Override
-    boolean isCaughtUp() {
-      return caughtUp;
+    UnreadEntries unread() {
+      return new UnreadEntries(/* isReadable= */ false, caughtUp, Optional.empty());
     }
 
     @Override

@@ -274,10 +274,11 @@ public final class SnapshotCoordinator implements AutoCloseable {
 
   /** Returns whether a paced snapshot waits before its next chunk. */
   public boolean isPausing() {
-    return nextMarker != null
-        && nextMarker.isPaced()
-        && !nextMarker.isFirst()
-        && !nextMarker.isEnd()
+    SnapshotMarker marker = nextMarker;
+    return marker != null
+        && marker.isPaced()
+        && !marker.isFirst()
+        && !marker.isEnd()
         && !pace.isDue(epochMicros() / 1_000);
   }
 
