@@ -7,7 +7,7 @@ import io.picsou.connect.config.internal.FailureCode;
 import io.picsou.connect.config.internal.Placement;
 import io.picsou.connect.sink.internal.apply.FailureThrottle;
 import io.picsou.connect.sink.internal.apply.GapPolicy;
-import io.picsou.connect.sink.internal.apply.StoppedReplica;
+import io.picsou.connect.sink.internal.apply.ReplicaRetry;
 import io.picsou.connect.sink.internal.topic.Gap;
 import io.picsou.connect.sink.internal.topic.GapTimer;
 import io.picsou.connect.sink.internal.topic.KnownPosition;
@@ -72,6 +72,8 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   private static final int FRAME_BYTES = 1 << 20;
 
   private final ConnectorSettings settings;
+  private final int replicas;
+  private final ReplicaRetry retry;
   private final FailureThrottle throttle = new FailureThrottle();
   private final FailureThrottle gapWarnings = new FailureThrottle();
   private final GapTimer gapTimer = new GapTimer();
@@ -93,25 +95,26 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   private boolean isEmbedded;
   private GapPolicy gaps;
 
-  /** The connector's number of replicas that each have a target of their own, or 0. */
-  private int replicas;
-
-  /** This is null unless the target has failed, and has not recovered since. */
-  private StoppedReplica stopped;
-
-  /**
-   * The entries that were queued when the target failed. Those that it has already are compared at
-   * each retry, because the cursor reads only new ones again, and a difference may be the failure.
-   */
-  private final List<Frame> uncompared = new ArrayList<>();
-
   ApplierSinkTask(ConnectorSettings settings) {
     this(settings, System::nanoTime);
   }
 
   ApplierSinkTask(ConnectorSettings settings, LongSupplier nanoTime) {
+    this(settings, 0, nanoTime);
+  }
+
+  /**
+   * Creates the task of one replica.
+   *
+   * @param replicas the connector's number of replicas that each have a target of their own, or 0.
+   *     With several, a failure of the target is a stall of this replica. If it failed the task,
+   *     the partition would move to each other task in turn, and stop all replicas
+   */
+  ApplierSinkTask(ConnectorSettings settings, int replicas, LongSupplier nanoTime) {
     super(nanoTime);
     this.settings = settings;
+    this.replicas = replicas;
+    this.retry = new ReplicaRetry(nanoTime);
   }
 
   /**
@@ -156,15 +159,6 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   final boolean hasPassedRecords() {
     return isLookingBack()
         || (cursor != null && !cursor.snapshots().isEmpty() && !awaitsSnapshotEnd);
-  }
-
-  /**
-   * Sets the connector's number of replicas. With several, a failure of the target is a stall of
-   * this replica. If it failed the task, the partition would move to each other task in turn, and
-   * stop all replicas.
-   */
-  final void setReplicas(int count) {
-    replicas = count;
   }
 
   @Override
@@ -252,16 +246,16 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   final void process(Collection<SinkRecord> records) throws InterruptedException {
     context.timeout(POLL_TIMEOUT.toMillis());
     decode(records);
-    if (isWaitingToRetry()) {
-      stall(stopped.reason());
+    if (retry.isWaiting()) {
+      retry.reason().ifPresent(this::stall);
       return;
     }
     try {
       advance();
       afterBatch();
-      checkRecovery();
+      retry.onSuccess(opened.map(each -> each.applier().applied()).orElse(0L), consumer.highest());
       publishProgress();
-      if (stopped == null) {
+      if (retry.reason().isEmpty()) {
         throttle.reset();
       }
       setPaused(false);
@@ -300,27 +294,17 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     if (replicas <= 1) {
       throw failure;
     }
-    String reason =
-        "The replica of %s has stopped, and tries again every %d s: %s"
-            .formatted(
-                consumer.partition(),
-                StoppedReplica.RETRY_INTERVAL.toSeconds(),
-                failure.getMessage());
-    if (stopped == null) {
-      LOG.error("The target of {} has failed", consumer.partition(), failure);
-    }
     long applied = opened.map(target -> target.applier().applied()).orElse(taskMetrics.durable());
-    stopped = new StoppedReplica(reason, applied, nanoTime.getAsLong());
-    for (Frame frame = log.peek(); frame != null && comparesRepeats(); frame = log.peek()) {
-      uncompared.add(frame);
-      log.remove();
+    retry.onFailure(consumer.partition(), failure, applied);
+    if (comparesRepeats()) {
+      retry.keepForComparison(log);
     }
     try {
       closeAfter(failure);
     } catch (RuntimeException e) {
       LOG.debug("The failed target cannot be closed", e);
     }
-    stall(reason);
+    retry.reason().ifPresent(this::stall);
   }
 
   private void closeAfter(RuntimeException failure) {
@@ -333,26 +317,13 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     }
   }
 
-  /** Ends the stall of a stopped replica once its target has taken a new entry, or lacks none. */
-  private void checkRecovery() {
-    long applied = opened.map(target -> target.applier().applied()).orElse(0L);
-    if (stopped != null && (applied > stopped.applied() || applied >= consumer.highest())) {
-      LOG.info("The replica of {} has resumed", consumer.partition());
-      stopped = null;
-    }
-  }
-
   /** Reports a stall at once, and repeats its warning every minute. */
   private void stall(String reason) {
     taskMetrics.setStallReason(reason);
-    setPaused(isWaitingToRetry() || hasWaitingEntries());
+    setPaused(retry.isWaiting() || hasWaitingEntries());
     if (throttle.shouldReport(nanoTime.getAsLong())) {
       LOG.warn("{}", reason);
     }
-  }
-
-  private boolean isWaitingToRetry() {
-    return stopped != null && !stopped.isDue(nanoTime.getAsLong());
   }
 
   private boolean hasWaitingEntries() {
@@ -396,7 +367,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     EntryApplier target = openTarget();
     target.keepUp();
     if (cursor == null) {
-      compareAgain(target);
+      retry.compareAgain(target);
       cursor =
           new PartitionCursor(consumer, target.applied() + 1, overlap(), gaps::showsReadySnapshot);
       cursor.rewind();
@@ -428,15 +399,6 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     checkIdlePartition(target.applied());
   }
 
-  private void compareAgain(EntryApplier target) throws InterruptedException {
-    for (Frame frame : uncompared) {
-      if (frame.first() <= target.applied()) {
-        target.apply(frame.slice(frame.first(), Math.min(frame.last(), target.applied())));
-      }
-    }
-    uncompared.clear();
-  }
-
   private int overlap() {
     return comparesRepeats() ? 1 : 0;
   }
@@ -454,8 +416,8 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   }
 
   private void publishProgress() {
-    if (stopped != null && (cursor == null || cursor.gap().isEmpty())) {
-      taskMetrics.setStallReason(stopped.reason());
+    if (retry.reason().isPresent() && (cursor == null || cursor.gap().isEmpty())) {
+      retry.reason().ifPresent(taskMetrics::setStallReason);
     } else if (cursor == null || !cursor.isSearching()) {
       opened.ifPresentOrElse(
           target -> taskMetrics.succeeded(target.applier().applied()), taskMetrics::idle);

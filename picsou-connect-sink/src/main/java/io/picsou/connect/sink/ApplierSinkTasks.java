@@ -3,14 +3,15 @@ package io.picsou.connect.sink;
 import io.picsou.connect.config.internal.RsmReplicas;
 import io.picsou.connect.sink.internal.partition.PerPartitionSinkTask;
 import java.util.Map;
-import java.util.function.Supplier;
+import java.util.function.IntFunction;
 import org.apache.kafka.connect.sink.SinkTask;
 
 /** Runs the replicas of a connector with {@code rsm.replicas}, each with a target of its own. */
 abstract class ApplierSinkTasks extends PerPartitionSinkTask {
-  private final Supplier<ApplierSinkTask> tasks;
+  /** Creates a task, given the number of replicas. */
+  private final IntFunction<ApplierSinkTask> tasks;
 
-  ApplierSinkTasks(Supplier<ApplierSinkTask> tasks) {
+  ApplierSinkTasks(IntFunction<ApplierSinkTask> tasks) {
     this.tasks = tasks;
   }
 
@@ -21,9 +22,7 @@ abstract class ApplierSinkTasks extends PerPartitionSinkTask {
 
   @Override
   protected final SinkTask newTask(int partition) {
-    ApplierSinkTask task = tasks.get();
-    task.setReplicas(replicas());
-    return task;
+    return tasks.apply(replicas());
   }
 
   @Override

@@ -19,11 +19,11 @@ public final class FileSinkTask extends ApplierSinkTask {
 
   /** Called by the worker. */
   public FileSinkTask() {
-    this(System::nanoTime);
+    this(0, System::nanoTime);
   }
 
-  FileSinkTask(LongSupplier nanoTime) {
-    super(FileSinkConnector.SETTINGS, nanoTime);
+  FileSinkTask(int replicas, LongSupplier nanoTime) {
+    super(FileSinkConnector.SETTINGS, replicas, nanoTime);
   }
 
   @Override

@@ -4,6 +4,6 @@ package io.picsou.connect.sink;
 public final class FileSinkTasks extends ApplierSinkTasks {
   /** Called by the worker. */
   public FileSinkTasks() {
-    super(FileSinkTask::new);
+    super(replicas -> new FileSinkTask(replicas, System::nanoTime));
   }
 }

@@ -181,9 +181,9 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
         continue;
       }
       Frame frame = decoder.toFrame(record);
-      String difference = continuity.add(frame, fingerprint(record));
-      if (difference != null) {
-        onAnotherLog(record, difference);
+      Optional<String> difference = continuity.add(frame, fingerprint(record));
+      if (difference.isPresent()) {
+        onAnotherLog(record, difference.get());
         break;
       }
       if (head == null) {

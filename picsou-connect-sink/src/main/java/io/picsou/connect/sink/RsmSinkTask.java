@@ -9,7 +9,11 @@ import org.apache.kafka.connect.errors.ConnectException;
 public final class RsmSinkTask extends ApplierSinkTask {
   /** Called by the worker. */
   public RsmSinkTask() {
-    super(RsmSinkConnector.SETTINGS);
+    this(0);
+  }
+
+  RsmSinkTask(int replicas) {
+    super(RsmSinkConnector.SETTINGS, replicas, System::nanoTime);
   }
 
   @Override

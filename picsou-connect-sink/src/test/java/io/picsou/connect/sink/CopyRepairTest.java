@@ -67,8 +67,7 @@ class CopyRepairTest {
 
   private void restart() {
     stop();
-    task = new FileSinkTask(() -> now);
-    task.setReplicas(3);
+    task = new FileSinkTask(3, () -> now);
     worker.run(task, settings);
     retry();
   }

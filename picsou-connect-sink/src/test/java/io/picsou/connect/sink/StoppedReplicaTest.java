@@ -3,7 +3,7 @@ package io.picsou.connect.sink;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.connect.sink.internal.apply.StoppedReplica;
+import io.picsou.connect.sink.internal.apply.ReplicaRetry;
 import io.picsou.core.entry.Entry;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -23,13 +23,12 @@ class StoppedReplicaTest {
 
   private final FakeWorker worker = new FakeWorker();
   private long now;
-  private final FileSinkTask task = new FileSinkTask(() -> now);
+  private final FileSinkTask task = new FileSinkTask(3, () -> now);
   private Path copy;
 
   @BeforeEach
   void copyTheFirstLines(@TempDir Path directory) {
     copy = directory.resolve("b.txt");
-    task.setReplicas(3);
     worker.append(1, 100);
     worker.run(
         task,
@@ -74,7 +73,7 @@ class StoppedReplicaTest {
     assertThat((double) stall("Seconds")).isGreaterThan(90);
 
     Files.write(copy, before);
-    run((int) StoppedReplica.RETRY_INTERVAL.toSeconds() + 1);
+    run((int) ReplicaRetry.INTERVAL.toSeconds() + 1);
     assertThat(copy).hasSize(200 * LINE_BYTES);
     assertThat(stall("Reason")).isNull();
   }

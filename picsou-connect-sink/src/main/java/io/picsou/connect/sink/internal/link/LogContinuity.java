@@ -4,6 +4,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.picsou.EquivocationDetector;
 import io.picsou.core.vouch.LogFingerprint;
 import java.util.ArrayDeque;
+import java.util.Optional;
 
 /**
  * Detects that a partition continues with another log, as it does if a source without an offset
@@ -43,7 +44,7 @@ public final class LogContinuity {
    * somebody has moved the position past the change, so the later log counts.
    */
   public void addEarlier(Frame entries, LogFingerprint fingerprint) {
-    if (add(entries, fingerprint) != null) {
+    if (add(entries, fingerprint).isPresent()) {
       recent.clear();
       recentBytes = 0;
       known = LogFingerprint.UNKNOWN;
@@ -55,24 +56,24 @@ public final class LogContinuity {
   /**
    * Takes the next record.
    *
-   * @return null if it continues the log, and otherwise where the two logs differ
+   * @return where the two logs differ, unless the record continues the log
    */
-  public String add(Frame entries, LogFingerprint fingerprint) {
+  public Optional<String> add(Frame entries, LogFingerprint fingerprint) {
     if (!known.matches(fingerprint)) {
-      return known.describeDifference(fingerprint);
+      return Optional.of(known.describeDifference(fingerprint));
     }
     long highest = recent.isEmpty() ? 0 : recent.getLast().last();
     if (fingerprint.length() > 0 && entries.first() <= highest) {
       long differing = firstDifference(entries);
       if (differing != EquivocationDetector.NONE) {
-        return "in entry " + differing;
+        return Optional.of("in entry " + differing);
       }
     }
     known = known.merge(fingerprint);
     if (entries.last() > highest) {
       keep(entries);
     }
-    return null;
+    return Optional.empty();
   }
 
   private long firstDifference(Frame repeated) {
