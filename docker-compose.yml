@@ -33,6 +33,8 @@ x-b: &b
 
 x-kafka: &kafka
   image: ${KAFKA_IMAGE:-apache/kafka:4.4.0}
+  # Without a build, Compose stops here and names this file. Docker would otherwise create the missing mounts as root.
+  env_file: build/run-make-build-first.env
   environment:
     KAFKA_HEAP_OPTS: -Xmx512m ${PICSOU_JAVA_OPTIONS:-}
   volumes:
@@ -43,17 +45,6 @@ x-kafka: &kafka
     - ./examples/prometheus:/prometheus:ro
 
 services:
-  # Without a build, Docker would create the missing directories as root, and the workers would have no plugins.
-  make-build-has-run:
-    <<: *kafka
-    volumes: [".:/checkout:ro"]
-    command:
-      - sh
-      - -c
-      - >-
-        test -f /checkout/build/jmx-exporter/jmx_prometheus_javaagent.jar ||
-        { echo "The plugins are not built. Run 'make build' first, or use 'make up'."; exit 1; }
-
   a0:
     <<: *etcd
     environment:
@@ -103,8 +94,6 @@ services:
   kafka:
     <<: *kafka
     command: [/picsou/broker.sh]
-    depends_on:
-      make-build-has-run: {condition: service_completed_successfully}
 
   worker-a:
     <<: *kafka

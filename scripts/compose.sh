@@ -39,7 +39,6 @@ use_current_images() {
 
 up() {
   use_current_images
-  scripts/unpack-plugins.sh
   compose up -d
   within "$register_seconds" registered || { compose logs --tail 30; die "the connectors were not registered within $register_seconds s"; }
   [ "$(registration)" = "exited 0" ] || { compose logs --tail 30; die "registering the connectors failed"; }
@@ -77,6 +76,7 @@ check() {
   # In such a short run, the optimizing JIT compiler costs more than it gains.
   export PICSOU_JAVA_OPTIONS=-XX:TieredStopAtLevel=1
   project=picsou-check
+  scripts/unpack-plugins.sh
   trap down EXIT
   down
   up
@@ -90,6 +90,7 @@ check() {
 
 case "${1:-}" in
   up)
+    scripts/unpack-plugins.sh
     up
     watch
     ;;

@@ -18,3 +18,4 @@ exporter=integration-tests/kafka-newest/target/jmx-exporter
 [ -d "$exporter" ] || die "there is no $exporter; run 'make build' first"
 rm -rf build/jmx-exporter
 cp -r "$exporter" build/
+echo "# docker-compose.yml takes this file as proof that the plugins are built." >build/run-make-build-first.env
