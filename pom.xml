@@ -552,9 +552,11 @@
           </configuration>
         </plugin>
         <plugin>
+          <!-- Most modules wait for the tests of the previous one, so a single process would leave a CPU idle. -->
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
+            <forkCount>${test.forks}</forkCount>
             <argLine>${test.jvm}</argLine>
             <trimStackTrace>false</trimStackTrace>
           </configuration>

@@ -62,6 +62,6 @@ done < <(elements skipped -Hm1)
 failed=$(elements 'failure|error' -h | wc -l)
 skipped=$(elements skipped -h | wc -l)
 passed=$(($(elements testcase -h | wc -l) - failed - skipped))
-printf '%d passed, %d failed, %d skipped\n' "$passed" "$failed" "$skipped"
+printf '%d passed, %d failed, %d skipped, in %d s\n' "$passed" "$failed" "$skipped" "$SECONDS"
 ((status == 0 && failed == 0)) || die "the tests have not passed; see $log"
 ((passed > 0)) || die "no test has run; check the selection"
