@@ -17,7 +17,9 @@ record ClaimResult(String name, CompareResult result) {
             results.resolve(name + ".json").toFile(), CompareResult.class);
     assertThat(result.problems()).as(name).isEmpty();
     assertThat(result.parameters().timing().rounds()).as(name).isEqualTo(3);
-    assertThat(result.parameters().workload().durable()).as(name).isTrue();
+    assertThat(result.parameters().workload().durable())
+        .as(name)
+        .isEqualTo(!suffix.equals("memory"));
     assertThat(result.parameters().settings()).as(name).isEmpty();
     return new ClaimResult(name, result);
   }

@@ -24,20 +24,25 @@ final class ClaimsTable {
 
   static String of(Path results) throws IOException {
     ClaimsTable table = new ClaimsTable();
-    table.sizes(ClaimResult.readSizes(results));
+    table.sizes(ClaimResult.readSizes(results), ClaimResult.read(results, "memory"));
     table.noFault(ClaimResult.read(results, "no-fault"));
     table.faults(results);
     table.regions(ClaimResult.read(results, "regions"));
     return table.rows.toString();
   }
 
-  private void sizes(List<ClaimResult> sizes) {
+  private void sizes(List<ClaimResult> sizes, ClaimResult memory) {
     String where = list(sizes, size -> link("" + size.replicas(), size)) + " replicas";
     List<Double> leads = sizes.stream().map(size -> size.ratio("PICSOU", "ATA")).toList();
     row(
         "**1.** Picsou is 2.5 to 15 times as fast as ATA, and gains with the cluster size.",
         where,
-        list(leads, Rounding::twoDigits) + " times ATA",
+        "%s times ATA, or %s with %d replicas that %s"
+            .formatted(
+                list(leads, Rounding::twoDigits),
+                Rounding.twoDigits(memory.ratio("PICSOU", "ATA")),
+                memory.replicas(),
+                link("acknowledge from memory", memory)),
         leads.get(0) >= MIN_LEAD && leads.equals(leads.stream().sorted().toList()));
     List<Double> shares = sizes.stream().map(size -> size.ratio("PICSOU", "OST")).toList();
     row(

@@ -30,8 +30,7 @@ class PublishedResultsTest {
   private static final Pattern BUILD = Pattern.compile("(?m)^picsou ([\\d.]+)\\+(\\p{XDigit}+);");
 
   /** These commits lead to release 1.7.0, but their builds still reported the version 1.6.0. */
-  private static final Set<String> EARLY_BUILDS =
-      Set.of("a9b89ac0d8ca", "d3b106cb5f61", "e834be47b432");
+  private static final Set<String> EARLY_BUILDS = Set.of("a9b89ac0d8ca", "d3b106cb5f61");
 
   @Test
   void eachTableHasTheResultsOfOneRelease() throws IOException {
