@@ -47,6 +47,8 @@ class PublicApiIT {
     compared.removeIf(type -> !types.contains(type.getFullyQualifiedName()));
 
     assertThat(compared).map(JApiClass::getFullyQualifiedName).containsAll(types);
+    // japicmp reports a new class if it implements an interface, although nobody can have used it.
+    compared.removeIf(type -> type.getOldClass().isEmpty());
     // This throws an exception that names each incompatible change.
     new IncompatibleErrorOutput(options, compared, comparator).generate();
   }
