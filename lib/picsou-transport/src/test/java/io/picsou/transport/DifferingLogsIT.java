@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -219,6 +220,7 @@ class DifferingLogsIT {
     assertThat(receiver.fingerprint()).isEqualTo(fingerprint(LOG));
   }
 
+  @Tag("slow")
   @Test
   void withoutAVoteTwoSendersThatDifferWaitUntilOneIsStopped() throws Exception {
     startReceiver(0, Duration.ofSeconds(1));
