@@ -14,13 +14,17 @@ import org.apache.kafka.connect.connector.Connector;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.sink.SinkConnector;
 import org.apache.kafka.connect.source.SourceConnector;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Creates connectors from connector files. Validation reports all problems together, instead of
  * stopping at the first.
  */
 final class PluginLoader {
+  private static final Logger LOG = LoggerFactory.getLogger(PluginLoader.class);
   private static final String REPLICA_ID = "picsou.replica.id";
+  private static final String ROTATED_PATTERN = "file.rotated.pattern";
 
   /**
    * Settings of the Connect framework that are accepted in every file. The pipeline needs no
@@ -147,8 +151,12 @@ final class PluginLoader {
               file, value.name(), "needs Connect workers; write one file for each replica instead");
         }
         for (String message : value.errorMessages()) {
-          problem(file, value.name(), message);
-          errors.add(value.name() + ' ' + message);
+          if (value.name().equals(ROTATED_PATTERN) && acceptsAtStart(plugin)) {
+            LOG.warn("{}: {}: {}", file.origin(), value.name(), message);
+          } else {
+            problem(file, value.name(), message);
+            errors.add(value.name() + ' ' + message);
+          }
         }
       }
     } catch (ConfigException e) {
@@ -161,6 +169,20 @@ final class PluginLoader {
     }
     if (plugin.isSink() && plugin.topics().isEmpty()) {
       problem(file, ConnectorFile.TOPICS, "is missing; name the topics to read");
+    }
+  }
+
+  /**
+   * Validation refuses a pattern that cannot match, but a connector with such a pattern works until
+   * the first rotation. As on a worker, it must therefore still start after an upgrade.
+   */
+  private static boolean acceptsAtStart(Checked plugin) {
+    try {
+      plugin.connector().start(plugin.file().settings());
+      plugin.connector().stop();
+      return true;
+    } catch (ConfigException e) {
+      return false;
     }
   }
 

@@ -174,6 +174,19 @@ class RunCommandTest {
   @Test
   void theWaitAtARotationIsNotIdle() throws IOException {
     file("app.log.1", "old");
+    assertThat(copyRotatedLog("app.log.*")).isZero();
+    assertThat(directory.resolve("copy.log")).hasContent("old\nnew\n");
+  }
+
+  @Test
+  void aPatternThatCannotMatchStillStartsButAMalformedOneDoesNot() throws IOException {
+    assertThat(copyRotatedLog("app.log.[")).isEqualTo(2);
+    assertThat(err.toString()).contains("file.rotated.pattern");
+    assertThat(copyRotatedLog("app.log.%i")).isZero();
+    assertThat(directory.resolve("copy.log")).hasContent("new\n");
+  }
+
+  private int copyRotatedLog(String pattern) throws IOException {
     Path source =
         file(
             "file.properties",
@@ -183,9 +196,8 @@ class RunCommandTest {
             "rsm.id=a",
             "file.format=lines",
             "file.path=" + file("app.log", "new"),
-            "file.rotated.pattern=" + directory.resolve("app.log.*"));
-    assertThat(run(source, fileSink("copy.log", "file.format=lines"), "--until-idle=0.1")).isZero();
-    assertThat(directory.resolve("copy.log")).hasContent("old\nnew\n");
+            "file.rotated.pattern=" + directory.resolve(pattern));
+    return run(source, fileSink("copy.log", "file.format=lines"), "--until-idle=0.1");
   }
 
   private Path fileSink(String path, String setting) throws IOException {
