@@ -1,9 +1,8 @@
 package io.picsou.it.life;
 
 import io.picsou.local.LocalPorts;
-import io.picsou.rsm.etcd.CuttingProxy;
+import io.picsou.testkit.TcpProxy;
 import java.io.IOException;
-import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -12,7 +11,7 @@ import java.util.Map;
 final class Line implements AutoCloseable {
   private static final int PORTS = SiteEtcd.MEMBERS + 1;
 
-  private final List<CuttingProxy> proxies = new ArrayList<>();
+  private final List<TcpProxy> proxies = new ArrayList<>();
   private boolean cut;
 
   /** Allocates the ports of a side's receivers, and returns their settings for the pair file. */
@@ -20,9 +19,9 @@ final class Line implements AutoCloseable {
     int first = LocalPorts.range(PORTS);
     List<String> remote = new ArrayList<>();
     for (int port = first; port < first + PORTS; port++) {
-      CuttingProxy proxy = new CuttingProxy(port, 0);
+      TcpProxy proxy = TcpProxy.to(port);
       proxies.add(proxy);
-      remote.add(URI.create(proxy.endpoint()).getAuthority());
+      remote.add("127.0.0.1:" + proxy.port());
     }
     String local = "127.0.0.1:" + first + "-" + (first + PORTS - 1);
     return Map.of(
@@ -45,12 +44,12 @@ final class Line implements AutoCloseable {
     if (cut) {
       cut = false;
       proxies.forEach(proxy -> proxy.setBlocked(false));
-      proxies.forEach(CuttingProxy::cutAll);
+      proxies.forEach(TcpProxy::cutAll);
     }
   }
 
   @Override
   public void close() {
-    proxies.forEach(CuttingProxy::close);
+    proxies.forEach(TcpProxy::close);
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.strategy.Strategy;
+import io.picsou.testkit.TcpProxy;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.endpoint.SenderEndpoint;
 import io.picsou.transport.settings.HostPort;
@@ -48,26 +49,24 @@ class BandwidthLimitIT {
     Link link = Loopback.link("trickle", 1, 1);
     EndpointOptions options = limited(32_000);
     int port = HostPort.parse(link.receiving().replicas().get(0).address()).port();
-    try (Relay relay = new Relay(first -> port);
+    try (TcpProxy proxy = TcpProxy.to(port);
         ReceiverEndpoint receiver =
             ReceiverEndpoint.open(link, 0, options.withTls(certificates.of("r", 0)), 0)) {
       long start = System.nanoTime();
       try (SenderEndpoint sender =
           SenderEndpoint.open(
-              Loopback.via(link, relay.port()),
+              Loopback.via(link, proxy.port()),
               0,
               options.withTls(certificates.of("s", 0)),
               new FakeSender())) {
         assertThat(sender.offer(Loopback.run(1, 1, 1_000_000), WAIT)).isTrue();
-        await()
-            .atMost(WAIT)
-            .until(() -> relay.bytesToServers() > 50_000 && receiver.hasMetSender());
-        assertThat((double) relay.bytesToServers())
+        await().atMost(WAIT).until(() -> proxy.requestBytes() > 50_000 && receiver.hasMetSender());
+        assertThat((double) proxy.requestBytes())
             .isLessThan(32_000 * ((System.nanoTime() - start) / 1e9 + 0.04));
       }
-      long atClose = relay.bytesToServers();
+      long atClose = proxy.requestBytes();
       await().atMost(WAIT).until(() -> receiver.status().contains("disconnected"));
-      assertThat(relay.bytesToServers() - atClose).isLessThan(32_000);
+      assertThat(proxy.requestBytes() - atClose).isLessThan(32_000);
     }
   }
 

@@ -7,6 +7,7 @@ import com.google.protobuf.ByteString;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
+import io.picsou.testkit.TcpProxy;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.endpoint.SenderEndpoint;
 import io.picsou.transport.metrics.MetricGroup;
@@ -39,14 +40,14 @@ class CompressionIT {
   @CsvSource({"true, true", "true, false", "false, true"})
   void compressesOnlyIfBothEndsOfferIt(boolean atSender, boolean atReceiver) throws Exception {
     int port = HostPort.parse(link.receiving().replicas().get(0).address()).port();
-    try (Relay relay = new Relay(first -> port);
+    try (TcpProxy proxy = TcpProxy.to(port);
         ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options(atReceiver), 0);
         SenderEndpoint sender =
-            SenderEndpoint.open(Loopback.via(link, relay.port()), 0, options(atSender), 0)) {
+            SenderEndpoint.open(Loopback.via(link, proxy.port()), 0, options(atSender), 0)) {
       transfer(sender, receiver);
 
       boolean compressed = atSender && atReceiver;
-      assertThat(relay.bytesToServers() < ENTRIES * PAYLOAD.length / 5).isEqualTo(compressed);
+      assertThat(proxy.requestBytes() < ENTRIES * PAYLOAD.length / 5).isEqualTo(compressed);
       for (List<MetricGroup> end : List.of(sender.metrics(), receiver.metrics())) {
         await()
             .until(

@@ -7,6 +7,7 @@ import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;
 import io.picsou.local.LocalPorts;
+import io.picsou.testkit.TcpProxy;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.endpoint.SenderEndpoint;
 import io.picsou.transport.settings.HostPorts;
@@ -46,7 +47,7 @@ class OneAddressIT {
     for (int i = 0; i < RECEIVERS; i++) {
       startReceiver(i, Loopback.options().withTls(certificates.of("r", i)));
     }
-    try (Relay ingress = new Relay(this::portByServerName)) {
+    try (TcpProxy ingress = TcpProxy.routing(this::portByServerName)) {
       List<HostPorts> names =
           IntStream.range(0, RECEIVERS)
               .mapToObj(i -> HostPorts.parse("r" + i + ".b.test:" + ingress.port()))
@@ -60,8 +61,8 @@ class OneAddressIT {
   void aLoadBalancerPicksAnyBackend() throws Exception {
     IntStream.range(0, RECEIVERS).forEach(i -> startReceiver(i, Loopback.options()));
     AtomicInteger connections = new AtomicInteger();
-    try (Relay balancer =
-        new Relay(first -> firstPort + connections.getAndIncrement() % RECEIVERS)) {
+    try (TcpProxy balancer =
+        TcpProxy.routing(first -> firstPort + connections.getAndIncrement() % RECEIVERS)) {
       assertDelivers(link(i -> ""), behind(balancer));
     }
   }
@@ -69,7 +70,7 @@ class OneAddressIT {
   @Test
   void aSenderNamesTheRemedyForALoadBalancerWithAffinity() throws IOException {
     IntStream.range(0, RECEIVERS).forEach(i -> startReceiver(i, Loopback.options()));
-    try (Relay balancer = new Relay(first -> firstPort + 1);
+    try (TcpProxy balancer = TcpProxy.routing(first -> firstPort + 1);
         SenderEndpoint sender = SenderEndpoint.open(link(i -> ""), 0, behind(balancer), 0)) {
       await()
           .atMost(WAIT)
@@ -119,7 +120,7 @@ class OneAddressIT {
             0));
   }
 
-  private static EndpointOptions behind(Relay balancer) {
+  private static EndpointOptions behind(TcpProxy balancer) {
     return Loopback.options().withPlaces(List.of(HostPorts.parse("127.0.0.1:" + balancer.port())));
   }
 

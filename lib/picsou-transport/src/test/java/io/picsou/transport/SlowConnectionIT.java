@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.ReceiverProtocol;
+import io.picsou.testkit.TcpProxy;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.endpoint.SenderEndpoint;
 import io.picsou.transport.settings.HostPort;
@@ -40,20 +41,20 @@ class SlowConnectionIT {
 
   @Test
   void aLargeEntryIsReportedAsArrivingAndOnlyADeadConnectionIsClosed() throws Exception {
-    try (Relay relay = new Relay(first -> port);
+    try (TcpProxy network = TcpProxy.to(port);
         ReceiverEndpoint receiver = ReceiverEndpoint.open(link, 0, options, observedCore(link, 0));
         SenderEndpoint sender =
-            SenderEndpoint.open(Loopback.via(link, relay.port()), 0, options, new FakeSender())) {
+            SenderEndpoint.open(Loopback.via(link, network.port()), 0, options, new FakeSender())) {
       await().until(receiver::hasMetSender);
       assertThat(arriving).isEmpty();
 
-      relay.slow = true;
+      network.limitRequests(100_000);
       assertThat(sender.offer(Loopback.run(1, 1, 400_000), Duration.ofSeconds(10))).isTrue();
       assertThat(receiver.poll(Duration.ofSeconds(40)).last()).isOne();
       assertThat(arriving).hasSizeGreaterThan(1).containsOnly(Peer.sender(0));
       assertThat(receiver.network().connections()).isOne();
 
-      relay.dead = true;
+      network.setBlocked(true);
       await()
           .atMost(Duration.ofSeconds(12))
           .until(() -> receiver.status().contains("disconnected"));

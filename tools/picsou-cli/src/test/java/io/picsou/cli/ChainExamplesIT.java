@@ -8,10 +8,10 @@ import io.picsou.local.LocalPorts;
 import io.picsou.rsm.algorand.FakeAlgod;
 import io.picsou.rsm.algorand.MadeChain;
 import io.picsou.rsm.algorand.OtherVotes;
-import io.picsou.rsm.etcd.CuttingProxy;
 import io.picsou.rsm.file.FileLogReader;
 import io.picsou.rsm.resilientdb.FakeReplica;
 import io.picsou.rsm.resilientdb.MadeBatches;
+import io.picsou.testkit.TcpProxy;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
@@ -106,7 +106,7 @@ class ChainExamplesIT {
     int last = answers.size() - 1;
     try (FakeAlgod one = FakeAlgod.start(answers, last / 2);
         FakeAlgod two = FakeAlgod.start(OtherVotes.of(answers), last / 2);
-        CuttingProxy proxy = new CuttingProxy(one.port(), 1)) {
+        TcpProxy proxy = TcpProxy.to(one.port(), 1)) {
       proxy.cutAfter(CUT_BYTES);
       places.put("http://127.0.0.1:8080", proxy.endpoint());
       places.put("http://127.0.0.1:8081", two.endpoint());

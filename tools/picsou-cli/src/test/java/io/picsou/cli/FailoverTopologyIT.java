@@ -9,8 +9,6 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.LogCopy;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -22,53 +20,21 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Failover with clones, a third cluster, several key ranges and deletions, on real clusters. */
 @Tag("slow")
-class FailoverTopologyIT {
+class FailoverTopologyIT extends TwoClustersFixture {
   private static final String ROLES = "picsou/mirror/picsou/role/";
 
-  @TempDir private Path directory;
-  private EtcdCluster clusterA;
-  private EtcdCluster clusterB;
-  private EtcdClient clientA;
-  private EtcdClient clientB;
-  private String a;
-  private String b;
-
   @BeforeEach
-  void start() {
-    clusterA = EtcdCluster.start(directory.resolve("a"), 1);
-    clusterB = EtcdCluster.start(directory.resolve("b"), 1);
-    clientA = clusterA.client(0);
-    clientB = clusterB.client(0);
-    a = clusterA.endpoints();
-    b = clusterB.endpoints();
+  void writeKeys() {
     clientA.put("/x/1", "old");
     clientA.put("/y/1", "old");
-  }
-
-  @AfterEach
-  void stop() {
-    clientA.close();
-    clientB.close();
-    clusterA.close();
-    clusterB.close();
-  }
-
-  private static String picsou(int exitCode, String... arguments) {
-    StringWriter output = new StringWriter();
-    PrintWriter writer = new PrintWriter(output, true);
-    int actual = Picsou.commandLine().setOut(writer).setErr(writer).execute(arguments);
-    assertThat(actual).as("%s%n%s", List.of(arguments), output).isEqualTo(exitCode);
-    return output.toString();
   }
 
   private String mirror(int exitCode, String from, String to, String... more) {

@@ -18,8 +18,6 @@ import io.picsou.rsm.etcd.internal.records.RewriteRecord;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -32,69 +30,25 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The procedures of docs/failover.md for {@code picsou mirror}, on real clusters. */
-class PromoteCommandIT {
+class PromoteCommandIT extends TwoClustersFixture {
   /** A prefix that must be escaped in checkpoints and role records. */
   private static final String PREFIX = "/café, 100%/";
 
   private static final String LEASED = PREFIX + "leased/";
 
-  @TempDir private Path directory;
-  private EtcdCluster clusterA;
-  private EtcdCluster clusterB;
-  private EtcdClient clientA;
-  private EtcdClient clientB;
-  private String a;
-  private String b;
-
   @BeforeEach
-  void start() {
-    clusterA = EtcdCluster.start(directory.resolve("a"), 1);
-    clusterB = EtcdCluster.start(directory.resolve("b"), 1);
-    clientA = clusterA.client(0);
-    clientB = clusterB.client(0);
-    a = clusterA.endpoints();
-    b = clusterB.endpoints();
+  void writeKeys() {
     clientA.put(PREFIX + "stock", "10");
     clientA.put(PREFIX + "price", "5");
     clientA.put("billing", "only in a");
-  }
-
-  @AfterEach
-  void stop() {
-    clientA.close();
-    clientB.close();
-    clusterA.close();
-    clusterB.close();
-  }
-
-  private String picsou(int exitCode, String... arguments) {
-    return picsou(line -> {}, exitCode, arguments);
-  }
-
-  /** Runs a command, which waits while the listener handles a line of its output. */
-  private static String picsou(Consumer<String> listener, int exitCode, String... arguments) {
-    StringWriter output =
-        new StringWriter() {
-          @Override
-          public void write(String text, int offset, int length) {
-            super.write(text, offset, length);
-            listener.accept(text);
-          }
-        };
-    PrintWriter writer = new PrintWriter(output, true);
-    int actual = Picsou.commandLine().setOut(writer).setErr(writer).execute(arguments);
-    assertThat(actual).as("%s%n%s", List.of(arguments), output).isEqualTo(exitCode);
-    return output.toString();
   }
 
   private String mirror(int exitCode, String from, String to, String... more) {

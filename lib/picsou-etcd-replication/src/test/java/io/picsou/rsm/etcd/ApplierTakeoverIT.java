@@ -14,7 +14,6 @@ import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.Page;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,14 +22,11 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -41,25 +37,9 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 @Tag("slow")
 @Tag("seeded")
-class ApplierTakeoverIT {
+class ApplierTakeoverIT extends SharedMemberFixture {
   private static final long FIRST = Long.getLong("picsou.first", 1);
   private static final int HISTORIES = 4 * Integer.getInteger("picsou.rounds", 1);
-
-  @TempDir static Path directory;
-  private static EtcdCluster cluster;
-  private static EtcdClient client;
-
-  @BeforeAll
-  static void start() {
-    cluster = EtcdCluster.start(directory, 1);
-    client = new EtcdClient(cluster.endpoint(0));
-  }
-
-  @AfterAll
-  static void stop() {
-    client.close();
-    cluster.close();
-  }
 
   @TestFactory
   Stream<DynamicTest> allAppliersAgreeOnTheForeignKeys() {

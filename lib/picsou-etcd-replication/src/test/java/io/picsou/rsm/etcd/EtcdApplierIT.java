@@ -14,6 +14,7 @@ import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.testkit.TcpProxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -22,8 +23,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,23 +30,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** All tests share one target cluster. Each uses its own log name, and thus its own checkpoint. */
-class EtcdApplierIT {
-  @TempDir static Path directory;
-  private static EtcdCluster cluster;
-  private static EtcdClient client;
-
-  @BeforeAll
-  static void start() {
-    cluster = EtcdCluster.start(directory, 1);
-    client = new EtcdClient(cluster.endpoint(0));
-  }
-
-  @AfterAll
-  static void stop() {
-    client.close();
-    cluster.close();
-  }
-
+class EtcdApplierIT extends SharedMemberFixture {
   private static EtcdApplier open(String rsm) throws InterruptedException {
     return EtcdApplier.open(ReaderRun.config(cluster.endpoint(0)), rsm);
   }
@@ -137,7 +120,7 @@ class EtcdApplierIT {
     String key = "hot/" + mayMerge;
     List<EtcdRevision> revisions =
         IntStream.rangeClosed(1, 60).mapToObj(i -> one(key, "v" + i)).toList();
-    try (DelayingProxy path = new DelayingProxy(cluster.port(0), 20, 20, 0)) {
+    try (TcpProxy path = TcpProxy.to(cluster.port(0)).withDelay(20, 20)) {
       EtcdConfig config =
           ReaderRun.config(
               "http://127.0.0.1:" + path.port(),

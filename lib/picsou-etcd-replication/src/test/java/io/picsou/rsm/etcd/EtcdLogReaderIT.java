@@ -8,6 +8,7 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.testkit.TcpProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,13 +28,13 @@ class EtcdLogReaderIT {
   @TempDir Path directory;
   private EtcdCluster cluster;
   private EtcdClient client;
-  private CuttingProxy proxy;
+  private TcpProxy proxy;
 
   @BeforeEach
   void start() throws Exception {
     cluster = EtcdCluster.start(directory, 1);
     client = new EtcdClient(cluster.endpoint(0));
-    proxy = new CuttingProxy(cluster.port(0), 42);
+    proxy = TcpProxy.to(cluster.port(0), 42);
   }
 
   @AfterEach
@@ -175,9 +176,9 @@ class EtcdLogReaderIT {
         client.put("k", value);
       }
       awaitQuiet();
-      assertThat(proxy.receivedBytes()).isLessThan(16 << 20);
+      assertThat(proxy.responseBytes()).isLessThan(16 << 20);
       assertDense(ReaderRun.entries(reader, count + 1), 2, count + 1);
-      assertThat(proxy.receivedBytes()).isGreaterThan(count * 50_000L);
+      assertThat(proxy.responseBytes()).isGreaterThan(count * 50_000L);
     }
   }
 
@@ -185,7 +186,7 @@ class EtcdLogReaderIT {
     long[] seen = {-1};
     Awaitility.await()
         .pollInterval(Duration.ofMillis(500))
-        .until(() -> seen[0] == (seen[0] = proxy.receivedBytes()));
+        .until(() -> seen[0] == (seen[0] = proxy.responseBytes()));
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.testkit.TcpProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -141,9 +142,9 @@ class EtcdReplicasIT {
   @Test
   void anotherClusterGetsEveryChangeOnceAndInOrderWhateverBreaks() throws Exception {
     try (EtcdCluster b = EtcdCluster.start(directory.resolve("b"), 3);
-        CuttingProxy source = new CuttingProxy(cluster.port(0), 1);
-        CuttingProxy first = new CuttingProxy(b.port(0), 2);
-        CuttingProxy second = new CuttingProxy(b.port(1), 3)) {
+        TcpProxy source = TcpProxy.to(cluster.port(0), 1);
+        TcpProxy first = TcpProxy.to(b.port(0), 2);
+        TcpProxy second = TcpProxy.to(b.port(1), 3)) {
       source.cutAfter(400_000);
       first.cutAfter(3_000);
       second.cutAfter(3_000);

@@ -1,9 +1,7 @@
 package io.picsou.rsm.etcd.rounds;
 
-import io.picsou.rsm.etcd.CuttingProxy;
 import io.picsou.rsm.etcd.rounds.History.Revision;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.picsou.testkit.TcpProxy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -22,7 +20,7 @@ abstract class Link implements AutoCloseable {
   private final List<Running> killed = new ArrayList<>();
   private boolean replaces;
 
-  private record Running(int number, Instance instance, List<CuttingProxy> proxies) {}
+  private record Running(int number, Instance instance, List<TcpProxy> proxies) {}
 
   Link(Site from, Site to, Range range) {
     this.from = from;
@@ -67,15 +65,11 @@ abstract class Link implements AutoCloseable {
    */
   void start(boolean replaced) {
     replaces = replaced;
-    List<CuttingProxy> proxies = new ArrayList<>();
+    List<TcpProxy> proxies = new ArrayList<>();
     for (int member = 0; member < to.cluster.size(); member++) {
-      try {
-        proxies.add(new CuttingProxy(to.replicationPort(member), 0));
-      } catch (IOException e) {
-        throw new UncheckedIOException(e);
-      }
+      proxies.add(TcpProxy.to(to.replicationPort(member)));
     }
-    String target = proxies.stream().map(CuttingProxy::endpoint).collect(Collectors.joining(","));
+    String target = proxies.stream().map(TcpProxy::endpoint).collect(Collectors.joining(","));
     int number = 0;
     while (isTaken(number)) {
       number++;
@@ -105,13 +99,13 @@ abstract class Link implements AutoCloseable {
   void disconnect(boolean silently) {
     running.stream()
         .flatMap(each -> each.proxies().stream())
-        .forEach(silently ? CuttingProxy::freezeAll : CuttingProxy::cutAll);
+        .forEach(silently ? TcpProxy::freezeAll : TcpProxy::cutAll);
   }
 
   /** Kills the instance that was started first. */
   void killOne() {
     Running one = running.remove(0);
-    one.proxies().forEach(CuttingProxy::close);
+    one.proxies().forEach(TcpProxy::close);
     killed.add(one);
   }
 
@@ -124,7 +118,7 @@ abstract class Link implements AutoCloseable {
   /** Stops all instances gracefully. */
   void stopAll() {
     running.forEach(each -> each.instance().stop());
-    running.forEach(each -> each.proxies().forEach(CuttingProxy::close));
+    running.forEach(each -> each.proxies().forEach(TcpProxy::close));
     running.clear();
   }
 

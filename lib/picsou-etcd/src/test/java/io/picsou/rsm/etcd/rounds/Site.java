@@ -1,8 +1,8 @@
 package io.picsou.rsm.etcd.rounds;
 
-import io.picsou.rsm.etcd.DelayingProxy;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.testkit.TcpProxy;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +17,7 @@ final class Site implements AutoCloseable {
   final History history = new History();
   private final Path backup;
   private final Access access;
-  private final List<DelayingProxy> delayedPaths = new ArrayList<>();
+  private final List<TcpProxy> delayedPaths = new ArrayList<>();
   private long compacted;
   private final AtomicInteger restores = new AtomicInteger();
   private long operatorMillis;
@@ -32,7 +32,7 @@ final class Site implements AutoCloseable {
   /** Delays and reorders the traffic of all links that write to this site and start afterwards. */
   void delayReplication(long seed) {
     for (int member = 0; member < cluster.size(); member++) {
-      delayedPaths.add(new DelayingProxy(cluster.port(member), 1, 40, seed));
+      delayedPaths.add(TcpProxy.to(cluster.port(member), seed).withDelay(1, 40));
     }
   }
 
@@ -166,7 +166,7 @@ final class Site implements AutoCloseable {
 
   @Override
   public void close() {
-    delayedPaths.forEach(DelayingProxy::close);
+    delayedPaths.forEach(TcpProxy::close);
     clients.close();
     cluster.close();
   }

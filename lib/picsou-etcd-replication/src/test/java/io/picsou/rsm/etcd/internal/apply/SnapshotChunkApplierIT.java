@@ -11,9 +11,9 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Header;
 import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.ReaderRun;
+import io.picsou.rsm.etcd.SharedMemberFixture;
 import io.picsou.rsm.etcd.internal.apply.SnapshotChunkApplier.Result;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.conflict.ForeignKeyGuard;
@@ -26,37 +26,17 @@ import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.Page;
 import io.picsou.rsm.etcd.keys.ReservedKeys;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.io.TempDir;
 
 /** Applies snapshot chunks to one target cluster. Each test has its own log and its own keys. */
-class SnapshotChunkApplierIT {
+class SnapshotChunkApplierIT extends SharedMemberFixture {
   /** More keys than fit into one transaction. */
   private static final int MANY = 12_000;
 
   private static final long START = 1_000_000;
-
-  @TempDir static Path directory;
-  private static EtcdCluster cluster;
-  private static EtcdClient client;
-
-  @BeforeAll
-  static void start() {
-    cluster = EtcdCluster.start(directory, 1);
-    client = new EtcdClient(cluster.endpoint(0));
-  }
-
-  @AfterAll
-  static void stop() {
-    client.close();
-    cluster.close();
-  }
 
   private static EtcdApplier open(String log) throws InterruptedException {
     return EtcdApplier.open(ReaderRun.config(cluster.endpoint(0)), log);

@@ -7,7 +7,6 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.picsou.rsm.etcd.BusyClients;
-import io.picsou.rsm.etcd.CuttingProxy;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
@@ -16,6 +15,7 @@ import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.internal.write.CheckpointedWriter.Outcome;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.testkit.TcpProxy;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +37,7 @@ class BusyTargetIT {
 
   private EtcdCluster cluster;
   private EtcdClient client;
-  private CuttingProxy proxy;
+  private TcpProxy proxy;
   private KvClient target;
   private CheckpointedWriter writer;
   private int written;
@@ -46,7 +46,7 @@ class BusyTargetIT {
   void start(@TempDir Path directory) throws IOException, InterruptedException {
     cluster = EtcdCluster.start(directory, 1);
     client = new EtcdClient(cluster.endpoint(0));
-    proxy = new CuttingProxy(cluster.port(0), 1);
+    proxy = TcpProxy.to(cluster.port(0));
     EtcdConfig config = ReaderRun.config(proxy.endpoint(), EtcdConfig.STALL_TIMEOUT, "60000");
     target = new KvClient(config, TIMEOUT);
     writer =
