@@ -5,9 +5,9 @@ import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static java.util.concurrent.TimeUnit.NANOSECONDS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.PushbackInputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -50,7 +50,7 @@ public final class TcpProxy implements AutoCloseable {
 
   /** Selects the server's port for a new connection, and leaves all requests in the stream. */
   private interface Route {
-    int port(PushbackInputStream requests) throws IOException;
+    int port(BufferedInputStream requests) throws IOException;
   }
 
   private record Delay(int minMillis, int maxMillis) {
@@ -91,8 +91,9 @@ public final class TcpProxy implements AutoCloseable {
     return new TcpProxy(
         requests -> {
           byte[] first = new byte[CHUNK_BYTES];
+          requests.mark(first.length);
           int length = Math.max(0, requests.read(first));
-          requests.unread(first, 0, length);
+          requests.reset();
           return route.applyAsInt(new String(first, 0, length, ISO_8859_1));
         },
         0);
@@ -219,8 +220,7 @@ public final class TcpProxy implements AutoCloseable {
     void serve() throws IOException, InterruptedException {
       try (client;
           server) {
-        PushbackInputStream requests =
-            new PushbackInputStream(client.getInputStream(), CHUNK_BYTES);
+        BufferedInputStream requests = new BufferedInputStream(client.getInputStream());
         server.connect(new InetSocketAddress(HOST, route.port(requests)));
         connections.incrementAndGet();
         client.setTcpNoDelay(true);
