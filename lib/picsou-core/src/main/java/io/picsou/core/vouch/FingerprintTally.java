@@ -98,12 +98,17 @@ public final class FingerprintTally {
 
   /**
    * Without a vote, a sender's fingerprint ends with its connection, so that an operator can end a
-   * tie by stopping it. The others then wait again, in case it returns.
+   * tie by stopping it. The others then wait again, in case it returns. A sender that takes no part
+   * in the decision does not extend a running wait, so it cannot hold the others up by
+   * reconnecting.
    */
   public void onDisconnected(int sender, long nowNanos) {
     if (!votes() && fingerprintOf(sender).length() > 0) {
+      boolean tookPart = isUndecided(sender);
       announced.remove(Peer.sender(sender));
-      startTimer(nowNanos);
+      if (tookPart || timer != Timer.RUNNING || senders().noneMatch(this::isUndecided)) {
+        startTimer(nowNanos);
+      }
     }
   }
 

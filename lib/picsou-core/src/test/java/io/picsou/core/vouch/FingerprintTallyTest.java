@@ -72,6 +72,21 @@ class FingerprintTallyTest {
     assertThat(tally.admit(Peer.sender(1), OTHER, 5 + TIMEOUT)).isFalse();
   }
 
+  @Test
+  void aLaggingSenderThatKeepsReconnectingDoesNotExtendTheWait() {
+    FingerprintTally tally = tally(Thresholds.crash(3));
+    tally.admit(Peer.sender(0), LOG, 0);
+    for (long now = 0; now < TIMEOUT; now += TIMEOUT / 4) {
+      tally.admit(Peer.sender(1), YOUNG, now);
+      tally.onDisconnected(1, now + 1);
+      assertThat(tally.mustWait(0)).isTrue();
+    }
+
+    tally.tick(TIMEOUT);
+
+    assertThat(tally.mustWait(0)).isFalse();
+  }
+
   /** After an upgrade, a sender learns its fingerprint only with its next entry. */
   @Test
   void sendersWithoutAFingerprintLeaveOnlyTheFirstChecksumToAMinority() {
