@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Properties;
 import java.util.Queue;
+import java.util.zip.CRC32C;
 
 /**
  * Stores a producer's source offset in a rotated log. The topic only shows the number of the last
@@ -28,6 +29,7 @@ final class RotationOffsets {
   private static final String SEQUENCE = "seq";
   private static final String POSITION = "position";
   private static final String CHECKSUM = "checksum";
+  private static final String FIRST_LINE = "first_line";
 
   private record Offset(FileOffset after, Map<String, Object> fields) {}
 
@@ -41,6 +43,10 @@ final class RotationOffsets {
   /** The content of the file, or null if there is none. */
   private Offset stored;
 
+  /** The checksum of line 1, which identifies the log until an offset does. It may be null. */
+  private Long firstLine;
+
+  private boolean topicHasRecords;
   private long flushNanos = System.nanoTime() - FLUSH_INTERVAL.toNanos();
 
   RotationOffsets(Path path) {
@@ -62,6 +68,7 @@ final class RotationOffsets {
    * @param hasRecords whether the topic has any record of this sender
    */
   void begin(long published, boolean hasRecords) {
+    topicHasRecords = hasRecords;
     if (stored == null && hasRecords) {
       throw error(
           "does not exist, but the topic has records of this sender. Name the file of the earlier"
@@ -74,6 +81,23 @@ final class RotationOffsets {
               .formatted(acknowledged.after().sequence(), published + 1),
           null);
     }
+    flush();
+  }
+
+  /**
+   * Stores the checksum of line 1 before that line is sent. A producer that stops before its first
+   * offset counts from the oldest file again, which the rotator may have deleted meanwhile.
+   */
+  void checkFirstLine(byte[] line) {
+    CRC32C checksum = new CRC32C();
+    checksum.update(line);
+    if (topicHasRecords && firstLine != null && firstLine != checksum.getValue()) {
+      throw error(
+          "belongs to a log with another first line. Restore the oldest file of that log, or begin"
+              + " with a new topic",
+          null);
+    }
+    firstLine = checksum.getValue();
     flush();
   }
 
@@ -100,6 +124,9 @@ final class RotationOffsets {
     content.setProperty(SEQUENCE, Long.toString(acknowledged.after().sequence()));
     content.setProperty(POSITION, Long.toString(acknowledged.after().position()));
     content.setProperty(CHECKSUM, Long.toString(acknowledged.after().checksum()));
+    if (firstLine != null) {
+      content.setProperty(FIRST_LINE, firstLine.toString());
+    }
     Path next = Path.of(path + ".next");
     try (FileOutputStream out = new FileOutputStream(next.toFile())) {
       content.store(out, null);
@@ -119,6 +146,9 @@ final class RotationOffsets {
       for (String key : content.stringPropertyNames()) {
         String value = content.getProperty(key);
         fields.put(key, value.matches("-?\\d+") ? Long.valueOf(value) : value);
+      }
+      if (fields.remove(FIRST_LINE) instanceof Long checksum) {
+        firstLine = checksum;
       }
       if (fields.remove(SEQUENCE) instanceof Long sequence
           && fields.remove(POSITION) instanceof Long position

@@ -35,6 +35,9 @@ final class TextLogReader implements CommittedLogReader {
     do {
       frame = file.read(maxBytes, timeout);
       if (frame != null && offsets != null) {
+        if (frame.first() == 1) {
+          offsets.checkFirstLine(frame.slice(1, 1).entries().get(0).payload());
+        }
         offsets.add(file.offsetAfter(frame.last()), file.offsetFields());
       }
     } while (frame != null && frame.last() <= after);

@@ -97,6 +97,24 @@ class TextLogTest {
   }
 
   @Test
+  void theLossOfTheOldestFileIsNoticedBeforeTheFirstOffset() throws Exception {
+    assertThat(publish(0, false)).containsExactly("1a", "3c");
+
+    Files.delete(rotate(1, "e\nf\ng\n"));
+
+    assertThatThrownBy(() -> publish(1, true)).hasMessageContaining("another first line");
+  }
+
+  /** Release 1.8.0 writes this file before it sends the first line. */
+  @Test
+  void aStoredOffsetIsRead() throws Exception {
+    Files.writeString(offsets, "seq=0\nposition=0\nchecksum=-1\nfirst_line=3251651376\n");
+
+    assertThat(publish(1, true)).containsExactly("3c");
+    assertThat(offsets).content().contains("seq=4", "position=8", "first=1", "previous_inode=0");
+  }
+
+  @Test
   void aMissingLogIsNotIdle() throws Exception {
     Files.delete(log);
 
