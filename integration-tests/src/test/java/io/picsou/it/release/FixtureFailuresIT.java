@@ -7,9 +7,11 @@ import static org.awaitility.Awaitility.await;
 import io.picsou.it.fixtures.ContainerFixture;
 import io.picsou.testcontainers.BrokerContainer;
 import io.picsou.testcontainers.ConnectContainer;
+import io.picsou.testcontainers.EtcdContainers;
 import io.picsou.testcontainers.FileLink;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletionException;
@@ -42,8 +44,17 @@ class FixtureFailuresIT {
 
   @Test
   void aFailedWaitIsExplained() {
+    List<BrokerContainer> brokers = new ArrayList<>();
     try (FileLink link =
         link().withSetting("orders-writer", "file.path", "/proc/b-{replica}.txt")) {
+      link.withChanges(
+          container -> {
+            fixture.customize(container);
+            if (container instanceof BrokerContainer broker) {
+              // This replaces the exposed ports, which must not break the start.
+              brokers.add(broker.withExposedPorts(9092));
+            }
+          });
       link.append("order 1");
       link.start();
 
@@ -64,6 +75,10 @@ class FixtureFailuresIT {
               "The network between a and b is cut",
               "orders-sender is RUNNING",
               "worker-b is not running");
+
+      brokers.get(0).stop();
+      assertThatThrownBy(() -> link.awaitCopies(List.of("order 1"), Duration.ofSeconds(1)))
+          .hasMessageContainingAll("kafka is not running", "Last output of kafka");
     }
   }
 
@@ -94,6 +109,24 @@ class FixtureFailuresIT {
       assertThatThrownBy(link::start)
           .isInstanceOf(CompletionException.class)
           .hasMessageContaining("Invalid value soon for configuration offset.flush.interval.ms");
+      assertThatThrownBy(link::start).hasMessageContaining("An earlier start has failed");
+      assertThatThrownBy(link::getBootstrapServers).hasMessageContaining("Call start() first");
+    }
+  }
+
+  @Test
+  void anEtcdMemberThatExitsIsExplained() {
+    try (EtcdContainers etcd =
+        new EtcdContainers(
+            System.getenv().getOrDefault("ETCD_IMAGE", EtcdContainers.IMAGE),
+            fixture.network(),
+            "a",
+            1)) {
+      etcd.members().forEach(fixture::customize);
+      etcd.members().get(0).withEnv("ETCD_HEARTBEAT_INTERVAL", "soon");
+
+      assertThatThrownBy(etcd::start)
+          .hasMessageContainingAll("etcd member a0 is not running", "ETCD_HEARTBEAT_INTERVAL");
     }
   }
 

@@ -43,7 +43,6 @@ public final class BrokerContainer extends GenericContainer<BrokerContainer> {
     Examples.copyServerFile("broker.sh", this);
     Examples.copyServerFile("broker.properties", this);
     withCommand("sh", "-c", SCRIPT);
-    withExposedPorts(TEST_PORT);
     withLogConsumer(log);
     waitingFor(
         new ReadyOrExited(
@@ -59,6 +58,17 @@ public final class BrokerContainer extends GenericContainer<BrokerContainer> {
   @Override
   public void start() {
     Diagnosis.run(super::start, () -> Diagnosis.stopped("kafka", log));
+  }
+
+  /** Returns the end of the log if the broker is not running, and otherwise nothing. */
+  String describe() {
+    return isRunning() ? "" : Diagnosis.stopped("kafka", log);
+  }
+
+  /** Exposes the test's port only now, because {@link #withExposedPorts} replaces all ports. */
+  @Override
+  protected void configure() {
+    addExposedPort(TEST_PORT);
   }
 
   @Override

@@ -32,7 +32,10 @@ public final class ConnectRest {
   private static final int NOT_FOUND = 404;
   private static final int CONFLICT = 409;
 
-  private final HttpClient http = HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
+  /** It is shared, because each instance has a thread that Java 17 cannot stop. */
+  private static final HttpClient HTTP =
+      HttpClient.newBuilder().connectTimeout(CONNECT_TIMEOUT).build();
+
   private final ObjectMapper json = new ObjectMapper();
   private final String base;
 
@@ -244,7 +247,7 @@ public final class ConnectRest {
 
   private HttpResponse<String> send(HttpRequest.Builder request) {
     try {
-      return http.send(request.build(), BodyHandlers.ofString());
+      return HTTP.send(request.build(), BodyHandlers.ofString());
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     } catch (InterruptedException e) {

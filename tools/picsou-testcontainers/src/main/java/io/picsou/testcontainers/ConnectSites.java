@@ -52,7 +52,7 @@ final class ConnectSites {
   }
 
   boolean isStarted() {
-    return !containers.isEmpty();
+    return linkNetwork != null;
   }
 
   /**
@@ -61,6 +61,9 @@ final class ConnectSites {
    * @param workerSetup prepares each worker before the user's customizer does
    */
   void start(List<GenericContainer<?>> others, Consumer<ConnectContainer> workerSetup) {
+    if (!containers.isEmpty()) {
+      throw new IllegalStateException("An earlier start has failed. Call stop() before a retry.");
+    }
     broker = new BrokerContainer(image, network());
     workerA = new ConnectContainer(image, network(), "a", plugins).dependsOn(broker);
     workerB = new ConnectContainer(image, network(), "b", plugins).dependsOn(broker);
@@ -73,7 +76,14 @@ final class ConnectSites {
     linkNetwork.connect();
   }
 
+  void requireStarted() {
+    if (!isStarted()) {
+      throw new IllegalStateException("The servers are not running. Call start() first.");
+    }
+  }
+
   BrokerContainer broker() {
+    requireStarted();
     return broker;
   }
 
@@ -86,13 +96,18 @@ final class ConnectSites {
   }
 
   LinkNetwork linkNetwork() {
+    requireStarted();
     return linkNetwork;
   }
 
-  /** Returns the states of all tasks, and the last errors of both workers. */
+  /**
+   * Returns the states of all tasks, the last errors of both workers, and whether the broker has
+   * exited.
+   */
   String describe() {
     boolean isCut = linkNetwork != null && !linkNetwork.isConnected();
     return (isCut ? "The network between a and b is cut.\n" : "")
+        + broker.describe()
         + workerA.describe()
         + workerB.describe();
   }

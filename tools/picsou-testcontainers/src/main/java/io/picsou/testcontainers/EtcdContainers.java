@@ -51,9 +51,25 @@ public final class EtcdContainers implements Startable {
     }
   }
 
-  private static RestartableContainer<?> member(
-      String image, String name, String token, String peers) {
-    return new RestartableContainer<>(image)
+  /** If its start fails, the exception has the end of its log. */
+  private static final class Member extends RestartableContainer<Member> {
+    private final String name;
+    private final LogTail log = new LogTail();
+
+    Member(String image, String name) {
+      super(image);
+      this.name = name;
+      withLogConsumer(log);
+    }
+
+    @Override
+    public void start() {
+      Diagnosis.run(super::start, () -> Diagnosis.stopped("etcd member " + name, log));
+    }
+  }
+
+  private static Member member(String image, String name, String token, String peers) {
+    return new Member(image, name)
         .withNetworkAliases(name)
         .withEnv("ETCDCTL_API", "3")
         .withEnv("ETCD_NAME", name)

@@ -82,7 +82,7 @@ public final class EtcdLink extends EtcdSites<EtcdLink> {
         throw new UncheckedIOException(e);
       }
     }
-    names.forEach(worker::awaitRunning);
+    names.forEach(worker::awaitRunningOrFailed);
   }
 
   /**

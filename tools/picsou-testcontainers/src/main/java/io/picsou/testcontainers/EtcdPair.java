@@ -27,7 +27,8 @@ public final class EtcdPair extends EtcdSites<EtcdPair> {
   private static final String PAIR_FILE = "/picsou/pair.properties";
 
   /** This advice needs running containers. The exception has the status instead. */
-  private static final Pattern STATUS_ADVICE = Pattern.compile(" See picsou status\\..*");
+  private static final Pattern STATUS_ADVICE =
+      Pattern.compile(" (See|Check replication with) picsou status[.,].*");
 
   private final Path commandArchive;
   private PicsouContainer picsou;

@@ -77,6 +77,10 @@ public final class FileLink implements Startable {
       throw new IllegalArgumentException(
           "there is no connector %s; the link has %s".formatted(connector, connectors.keySet()));
     }
+    if (key.equals("file.segment.bytes")) {
+      // The workers would create directories whose files a test of another user cannot delete.
+      throw new IllegalArgumentException("FileLink does not support file.segment.bytes");
+    }
     connectors.get(connector).put(key, value);
     return this;
   }
@@ -167,6 +171,7 @@ public final class FileLink implements Startable {
    *     differs in each copy, the states of the tasks, and the last errors of the workers.
    */
   public void awaitCopies(List<String> lines, Duration timeout) {
+    sites.requireStarted();
     try {
       await()
           .atMost(timeout)

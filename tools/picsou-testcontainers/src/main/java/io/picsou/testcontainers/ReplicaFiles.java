@@ -9,11 +9,14 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFileAttributeView;
+import java.nio.file.attribute.PosixFilePermission;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /** The logs and the copies of a {@link FileLink}, with the names that the quick start uses. */
 record ReplicaFiles(Path directory) {
@@ -29,20 +32,26 @@ record ReplicaFiles(Path directory) {
 
   /** Creates missing logs. The workers may run as another user, who needs access to them. */
   void prepare() {
+    if (!Files.isDirectory(directory)) {
+      throw new IllegalArgumentException(directory + " is not a directory");
+    }
     try {
-      setPermissions(directory, "rwxrwxrwx");
+      grant(directory, "rwxrwxrwx");
       for (int replica = 0; replica < REPLICAS; replica++) {
         append(replica, List.of());
-        setPermissions(log(replica), "rw-r--r--");
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot prepare the directory " + directory, e);
     }
   }
 
-  private static void setPermissions(Path path, String permissions) throws IOException {
+  /** Adds missing permissions. It changes nothing otherwise, because only the owner may do that. */
+  private static void grant(Path path, String permissions) throws IOException {
     if (Files.getFileAttributeView(path, PosixFileAttributeView.class) != null) {
-      Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(permissions));
+      Set<PosixFilePermission> all = new HashSet<>(Files.getPosixFilePermissions(path));
+      if (all.addAll(PosixFilePermissions.fromString(permissions))) {
+        Files.setPosixFilePermissions(path, all);
+      }
     }
   }
 
@@ -50,7 +59,8 @@ record ReplicaFiles(Path directory) {
     StringBuilder text = new StringBuilder();
     lines.forEach(line -> text.append(line).append('\n'));
     try {
-      Files.writeString(log(replica), text, CREATE, APPEND);
+      // After a rotation, the log is a new file, which the worker must be able to read too.
+      grant(Files.writeString(log(replica), text, CREATE, APPEND), "r--r--r--");
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

@@ -1,6 +1,9 @@
 package io.picsou.testcontainers;
 
+import static java.nio.file.attribute.PosixFilePermissions.asFileAttribute;
+import static java.nio.file.attribute.PosixFilePermissions.fromString;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -34,6 +37,24 @@ class ReplicaFilesTest {
 
     assertThat(files.differences(List.of("one", "")))
         .containsExactly("b-2.txt has 3 lines instead of 2.");
+  }
+
+  @Test
+  void anotherUserCanReadALogThatWasCreatedAfterTheStart() throws IOException {
+    ReplicaFiles files = new ReplicaFiles(directory);
+    Files.createFile(files.log(0), asFileAttribute(fromString("rw-------")));
+
+    files.append(0, List.of("one"));
+
+    assertThat(Files.getPosixFilePermissions(files.log(0))).isEqualTo(fromString("rw-r--r--"));
+  }
+
+  @Test
+  void aFileIsRefusedAsTheDirectory() throws IOException {
+    Path file = Files.createFile(directory.resolve("file"));
+
+    assertThatThrownBy(new ReplicaFiles(file)::prepare).hasMessageContaining("not a directory");
+    assertThat(Files.isExecutable(file)).isFalse();
   }
 
   @Test
