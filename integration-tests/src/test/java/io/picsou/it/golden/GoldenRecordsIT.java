@@ -169,11 +169,12 @@ class GoldenRecordsIT {
     assertThat(copy).hasToString(Samples.TEXT + "fourth\nfifth\n");
   }
 
+  /** Keeps values of 16 digits. Since 1.8.0, those are a checksum and a time. */
   private void replaceInode(String field, String file) throws IOException {
     Path offsets = directory.resolve("picsou.offsets");
     Object inode = Files.getAttribute(directory.resolve(file), "unix:ino");
     Files.writeString(
-        offsets, Files.readString(offsets).replaceAll(field + "[1-9]\\d*", field + inode));
+        offsets, Files.readString(offsets).replaceAll(field + "[1-9]\\d{0,14}\\b", field + inode));
   }
 
   /** With another digest, an upgraded sink would take its own primary for another history. */
