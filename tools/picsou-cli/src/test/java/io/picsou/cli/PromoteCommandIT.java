@@ -487,6 +487,8 @@ class PromoteCommandIT extends TwoClustersFixture {
     assertThat(clientB.content(PREFIX)).containsEntry(PREFIX + "stock", "10");
   }
 
+  @Tag("slow")
+  @Tag("ci")
   @Test
   void clientsMoveBackAndForthWithSinksThatWereRegisteredByHand() {
     for (int epoch = 1; epoch <= 3; epoch++) {

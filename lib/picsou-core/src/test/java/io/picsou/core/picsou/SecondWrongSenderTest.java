@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -48,7 +49,11 @@ class SecondWrongSenderTest {
   private long nowNanos;
 
   static IntStream seeds() {
-    return IntStream.range(0, 50);
+    return IntStream.range(0, 10);
+  }
+
+  static IntStream furtherSeeds() {
+    return IntStream.range(10, 50);
   }
 
   @ParameterizedTest
@@ -71,6 +76,13 @@ class SecondWrongSenderTest {
     assertThat(delivered).isEqualTo(LOG.subList(0, 2_000));
     assertThat(receiver.dispute())
         .isEqualTo(new Dispute(2_001, List.of(0, 1, 2), List.of(1), DisputeKind.ENTRY));
+  }
+
+  @Tag("slow")
+  @ParameterizedTest
+  @MethodSource("furtherSeeds")
+  void theSameHoldsForFurtherOrders(int seed) {
+    nothingIsDeliveredOnTheirWordInAnyOrderOfArrival(seed);
   }
 
   /** The shifted log's digests always end one entry earlier than those of the others. */

@@ -30,11 +30,22 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("seeded")
 class RotationHistoryTest {
   private static final int STEPS = 120;
+  private static final long FIRST = Long.getLong("picsou.first", 1);
+  private static final int ROTATORS = Rotator.values().length;
 
   @Test
   void theConcatenatedFilesOfBothSidesAreEqual(@TempDir Path directory) throws Exception {
-    long first = Long.getLong("picsou.first", 1);
-    for (long seed = first; seed < first + Integer.getInteger("picsou.histories", 26); seed++) {
+    runHistories(directory, FIRST, ROTATORS);
+  }
+
+  @Test
+  @Tag("slow")
+  void theSameHoldsForFurtherHistories(@TempDir Path directory) throws Exception {
+    runHistories(directory, FIRST + ROTATORS, Integer.getInteger("picsou.histories", 3 * ROTATORS));
+  }
+
+  private static void runHistories(Path directory, long first, int count) throws Exception {
+    for (long seed = first; seed < first + count; seed++) {
       History history = new History(directory.resolve("seed-" + seed), seed);
       try {
         history.run();

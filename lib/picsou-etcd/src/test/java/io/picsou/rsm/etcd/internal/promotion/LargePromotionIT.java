@@ -110,6 +110,8 @@ class LargePromotionIT {
         .isBetween(2_000L * LEASED, 2_500L * LEASED);
   }
 
+  @Tag("slow")
+  @Tag("ci")
   @Test
   void promotesMoreLeasedDataThanItsHeapHolds() throws Exception {
     BumpedRange range = range("a/");
