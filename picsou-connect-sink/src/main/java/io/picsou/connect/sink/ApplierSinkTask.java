@@ -179,11 +179,11 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     return gaps.sharesTarget() ? Double.NaN : taskMetrics.durable();
   }
 
-  /** Returns the remedy if a failure is a stall that ends with its cause, or else null. */
-  String remedyWhileWaiting(RsmException failure) {
+  /** Returns the remedy if a failure is a stall that ends with its cause. */
+  Optional<String> remedyWhileWaiting(RsmException failure) {
     return failure instanceof LockedLogException
-        ? "The task waits for the lock. If a frozen worker holds it, kill that worker."
-        : null;
+        ? Optional.of("The task waits for the lock. If a frozen worker holds it, kill that worker.")
+        : Optional.empty();
   }
 
   /** Returns what an operator must know although the target accepts entries, or null. */
@@ -277,9 +277,9 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   }
 
   private void retryOrFail(RsmException failure) {
-    String remedy = isEmbedded ? null : remedyWhileWaiting(failure);
-    if (remedy != null) {
-      stall(failure.getMessage() + ". " + remedy);
+    Optional<String> remedy = isEmbedded ? Optional.empty() : remedyWhileWaiting(failure);
+    if (remedy.isPresent()) {
+      stall(failure.getMessage() + ". " + remedy.get());
     } else if (failure.retriable()) {
       onTargetFailure(failure);
       if (throttle.shouldReport(nanoTime.getAsLong())) {

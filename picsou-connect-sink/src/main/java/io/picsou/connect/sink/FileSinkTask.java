@@ -8,6 +8,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.rsm.file.FileConfig;
 import java.nio.file.FileSystemException;
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
 
@@ -62,12 +63,12 @@ public final class FileSinkTask extends ApplierSinkTask {
   }
 
   @Override
-  String remedyWhileWaiting(RsmException failure) {
+  Optional<String> remedyWhileWaiting(RsmException failure) {
     if (failure instanceof RepairGuard.UnfinishedException) {
-      return "See docs/connectors/log-format.md#repairing-a-copy";
+      return Optional.of("See docs/connectors/log-format.md#repairing-a-copy");
     }
     return failure.retriable() && failure.getCause() instanceof FileSystemException
-        ? "Its directory must exist and be writable. " + Placement.RULE
+        ? Optional.of("Its directory must exist and be writable. " + Placement.RULE)
         : super.remedyWhileWaiting(failure);
   }
 

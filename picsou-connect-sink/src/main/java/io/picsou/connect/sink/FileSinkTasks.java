@@ -1,6 +1,9 @@
 package io.picsou.connect.sink;
 
-/** Runs one {@link FileSinkTask} for each assigned partition. */
+/**
+ * The Connect task of {@link FileSinkConnector}. It runs one {@link FileSinkTask} for each assigned
+ * partition.
+ */
 public final class FileSinkTasks extends ApplierSinkTasks {
   /** Called by the worker. */
   public FileSinkTasks() {
