@@ -73,7 +73,7 @@ docs:                    ## rewrites the references of settings and commands fro
 	$(MVN) -q -pl integration-tests -am test -Dtest=ConfigurationDocTest,CommandsDocTest \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.docs.write=true
 
-charts:                  ## rewrites the chart and the table of claims from docs/results, which scripts/benchmarks.sh writes
+charts:                  ## rewrites the chart, the table of claims and the results in the README from docs/results, which scripts/benchmarks.sh writes
 	$(MVN) -q -pl tools/picsou-bench -am test -Dtest='PublishedResultsTest#*TheCommittedResults' \
 	  -Dsurefire.failIfNoSpecifiedTests=false -Dpicsou.docs.write=true
 

@@ -2,7 +2,7 @@
 # benchmarks.sh [NAME...] runs the named measurements of docs/benchmarks.md, or all published ones, which takes
 # about three hours on two CPUs. The name "claims" stands for all measurements of the paper's claims. Each one writes its
 # command, the version and its results to docs/results/NAME.txt. Those of picsou bench also write their rounds to NAME.json.
-# A failed measurement changes no file. At the end, the chart and the table of claims are generated again.
+# A failed measurement changes no file. At the end, the chart, the table of claims and the README's results are generated again.
 #
 # It needs an idle Linux machine, and root for shaped networks. The servers keep up to 12 GB on the disk of
 # /var/tmp, or in /dev/shm if a measurement is about CPUs or links. $PICSOU_BENCH_DATA replaces both directories.

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -17,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks the chart, the table of claims and the releases of all tables against the committed
- * results.
+ * Checks the chart, the table of claims, the README's results and the releases of all tables
+ * against the committed results.
  */
 class PublishedResultsTest {
   private static final Path DOCS = Path.of("..", "..", "docs");
@@ -27,10 +26,8 @@ class PublishedResultsTest {
   private static final Pattern TABLE = Pattern.compile("(?m)^(\\|.*\n)+");
   private static final Pattern RAW_RESULT = Pattern.compile("\\(results/([a-z0-9-]+)\\.txt\\)");
   private static final Pattern STATED_RELEASE = Pattern.compile("release (\\d+\\.\\d+\\.\\d+)");
-  private static final Pattern BUILD = Pattern.compile("(?m)^picsou ([\\d.]+)\\+(\\p{XDigit}+);");
-
-  /** These commits lead to release 1.7.0, but their builds still reported the version 1.6.0. */
-  private static final Set<String> EARLY_BUILDS = Set.of("a9b89ac0d8ca", "d3b106cb5f61");
+  private static final Pattern README_RESULTS =
+      Pattern.compile("(?m)(?<=^## Results\n\n).*\n\n(\\|.*\n)+");
 
   @Test
   void eachTableHasTheResultsOfOneRelease() throws IOException {
@@ -65,20 +62,20 @@ class PublishedResultsTest {
 
   @Test
   void theClaimsAreJudgedByTheCommittedResults() throws IOException {
-    Path page = DOCS.resolve("benchmarks.md");
-    String text = Files.readString(page);
-    assertThat(text).containsPattern(CLAIMS);
-    assertContent(
-        page, CLAIMS.matcher(text).replaceFirst(Matcher.quoteReplacement(ClaimsTable.of(RESULTS))));
+    assertSection(DOCS.resolve("benchmarks.md"), CLAIMS, ClaimsTable.of(RESULTS));
   }
 
   @Test
-  void theReadmeCountsTheClaimsThatHold() throws IOException {
+  void theReadmeShowsTheCommittedResults() throws IOException {
+    Path readme = DOCS.resolveSibling("README.md");
     List<String> rows = ClaimsTable.of(RESULTS).lines().skip(2).toList();
     long holding = rows.stream().filter(row -> row.endsWith("| Yes |")).count();
 
-    assertThat(Files.readString(DOCS.resolveSibling("README.md")))
-        .contains("%d of %d checks hold".formatted(holding, rows.size()));
+    assertSection(readme, README_RESULTS, ReadmeResults.of(RESULTS));
+    assertSection(
+        readme,
+        Pattern.compile("\\d+ of \\d+ checks hold"),
+        "%d of %d checks hold".formatted(holding, rows.size()));
   }
 
   /** A table, or the paragraph before it, must state one release and link its raw results. */
@@ -92,19 +89,22 @@ class PublishedResultsTest {
       List<String> names = find(RAW_RESULT, text);
       assertThat(names).as("the links to raw results in %s", text).isNotEmpty();
       for (String name : names) {
-        assertThat(releaseOf(results, name)).as("the release of %s", name).isEqualTo(stated.get(0));
+        assertThat(RawResult.read(results, name).release())
+            .as("the release of %s", name)
+            .isEqualTo(stated.get(0));
       }
     }
   }
 
-  private static String releaseOf(Path results, String name) throws IOException {
-    Matcher build = BUILD.matcher(Files.readString(results.resolve(name + ".txt")));
-    assertThat(build.find()).as("the committed build of %s is known", name).isTrue();
-    return EARLY_BUILDS.contains(build.group(2)) ? "1.7.0" : build.group(1);
-  }
-
   private static List<String> find(Pattern pattern, String text) {
     return pattern.matcher(text).results().map(match -> match.group(1)).distinct().toList();
+  }
+
+  private static void assertSection(Path page, Pattern section, String expected)
+      throws IOException {
+    String text = Files.readString(page);
+    assertThat(text).containsPattern(section);
+    assertContent(page, section.matcher(text).replaceFirst(Matcher.quoteReplacement(expected)));
   }
 
   private static void assertContent(Path file, String expected) throws IOException {
