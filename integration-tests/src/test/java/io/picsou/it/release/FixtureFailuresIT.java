@@ -8,6 +8,7 @@ import io.picsou.it.fixtures.ContainerFixture;
 import io.picsou.testcontainers.BrokerContainer;
 import io.picsou.testcontainers.ConnectContainer;
 import io.picsou.testcontainers.EtcdContainers;
+import io.picsou.testcontainers.EtcdPair;
 import io.picsou.testcontainers.FileLink;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -111,6 +112,17 @@ class FixtureFailuresIT {
           .hasMessageContaining("Invalid value soon for configuration offset.flush.interval.ms");
       assertThatThrownBy(link::start).hasMessageContaining("An earlier start has failed");
       assertThatThrownBy(link::getBootstrapServers).hasMessageContaining("Call start() first");
+    }
+  }
+
+  @Test
+  void aCallBeforeTheStartSaysWhatToDo() {
+    try (EtcdPair pair = new EtcdPair(release)) {
+      assertThatThrownBy(() -> pair.awaitSameKeys(Duration.ofSeconds(1)))
+          .hasMessageContaining("Call start() first");
+      assertThatThrownBy(() -> pair.failover("b")).hasMessageContaining("Call start() first");
+      assertThatThrownBy(() -> pair.connect(line -> {}, "stop"))
+          .hasMessageContaining("Call start() first");
     }
   }
 

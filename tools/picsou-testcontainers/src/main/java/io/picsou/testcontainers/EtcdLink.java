@@ -90,6 +90,7 @@ public final class EtcdLink extends EtcdSites<EtcdLink> {
    * the first write to a new cluster.
    */
   public long lastEntry() {
+    requireStarted();
     return a().revision() - 1;
   }
 
@@ -106,6 +107,7 @@ public final class EtcdLink extends EtcdSites<EtcdLink> {
    *     has got, and has the states of the tasks and the last errors of the workers.
    */
   public void awaitEverywhere(long entry, Duration timeout) {
+    requireStarted();
     try {
       // The offsets are checked last, because the worker starts a consumer for each such request.
       await()

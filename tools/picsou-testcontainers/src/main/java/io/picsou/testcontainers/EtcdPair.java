@@ -98,12 +98,14 @@ public final class EtcdPair extends EtcdSites<EtcdPair> {
    *     can stop and move clients when the command asks for that.
    */
   public Result connect(Consumer<String> listener, String subcommand, String... arguments) {
+    requireStarted();
     List<String> all = new ArrayList<>(List.of("connect", subcommand, PAIR_FILE));
     all.addAll(List.of(arguments));
     return picsou.run(listener, all);
   }
 
   private String explainedFailover(String... arguments) {
+    requireStarted();
     try {
       return connectOrThrow("failover", arguments);
     } catch (RuntimeException e) {

@@ -101,20 +101,28 @@ public abstract sealed class EtcdSites<S extends EtcdSites<S>> implements Starta
    */
   @Override
   public void start() {
-    if (!sites.isStarted()) {
-      startServers();
-    }
+    startServers();
     Diagnosis.run(this::startReplication, this::describe);
   }
 
-  /** Starts only the servers, so that a test can write keys before replication begins. */
+  /**
+   * Starts only the servers, unless they run already, so that a test can write keys before
+   * replication begins.
+   */
   public void startServers() {
+    if (sites.isStarted()) {
+      return;
+    }
     a = new EtcdContainers(etcdImage, sites.network(), "a", MEMBERS);
     b = new EtcdContainers(etcdImage, sites.network(), "b", MEMBERS);
     List<GenericContainer<?>> others = new ArrayList<>(tools(sites.image(), sites.network()));
     others.addAll(a.members());
     others.addAll(b.members());
     sites.start(others, worker -> {});
+  }
+
+  void requireStarted() {
+    sites.requireStarted();
   }
 
   /** Returns the states of all tasks, and the last errors of both workers. */
@@ -146,6 +154,7 @@ public abstract sealed class EtcdSites<S extends EtcdSites<S>> implements Starta
    *     keys, and has the states of the tasks and the last errors of the workers.
    */
   public void awaitSameKeys(Duration timeout) {
+    requireStarted();
     Diagnosis.run(
         () ->
             await("the keys that differ between a and b")

@@ -71,6 +71,8 @@ public final class FileLink implements Startable {
    * Overrides a setting of a connector before the start.
    *
    * @param connector orders-reader, orders-sender, orders-receiver or orders-writer
+   * @throws IllegalArgumentException for {@code file.segment.bytes}, because each copy must be one
+   *     file
    */
   public FileLink withSetting(String connector, String key, String value) {
     if (!connectors.containsKey(connector)) {
