@@ -48,20 +48,22 @@ final class ReadmeResults {
       read("claim-" + fault);
       leads.accept(ClaimResult.read(results, fault).ratio("PICSOU", "ATA"));
     }
+    read("claim-cpu");
+    double cpuLead = ClaimResult.read(results, "cpu").ratio("PICSOU", "ATA");
     RawResult result = read("claim-no-fault");
     row(
-        "[Throughput if NICs are the limit](%s#the-papers-claims), with four replicas on each side",
+        "[Throughput if NICs are the limit](%s#the-papers-claims), with four replicas on each side, 40 Mbit/s each and entries of 10 kB",
         result.numberAfter("PICSOU"),
         result.numberAfter("ATA"),
         RATE,
-        "with all-to-all broadcast. With a crashed or Byzantine replica, Picsou is %s to %s times as fast."
-            .formatted(twoDigits(leads.getMin()), twoDigits(leads.getMax())));
+        "if every replica sends to every other (all-to-all). With a crashed or Byzantine replica, Picsou is %s to %s times as fast, but only %s times if CPUs are then the limit."
+            .formatted(twoDigits(leads.getMin()), twoDigits(leads.getMax()), twoDigits(cpuLead)));
   }
 
   private void longLine() throws IOException {
     RawResult result = read("long-line-cubic");
     row(
-        "[Throughput with packet loss](%s#a-long-distance-network-with-packet-loss) of 0.1%% and a round-trip time of 60 ms",
+        "[Throughput with packet loss](%s#a-long-distance-network-with-packet-loss) of 0.1%%, a round-trip time of 60 ms, and Linux's default congestion control",
         result.numberAfter("PICSOU"),
         result.numberAfter("MIRRORMAKER"),
         RATE,
@@ -81,7 +83,7 @@ final class ReadmeResults {
   private void plainKafka() throws IOException {
     RawResult result = read("own-processes");
     row(
-        "[Throughput of `picsou run`](%s#as-separate-processes) on loopback, with lines of 200 B",
+        "[Throughput without Connect workers](%s#as-separate-processes) on loopback, with lines of 200 B",
         result.numberAfter("200 .* zstd +PICSOU"),
         result.numberAfter("200 .* zstd +KAFKA"),
         RATE,
@@ -113,7 +115,7 @@ final class ReadmeResults {
         result.numberAfter(steady.formatted("PICSOU")),
         result.numberAfter(steady.formatted("MIRRORMAKER_TUNED")),
         "µs",
-        "with an equally tuned MirrorMaker 2, which copies only one replica");
+        "with MirrorMaker 2 and the same batching and compression, which copies only one replica");
   }
 
   private void recovery() throws IOException {

@@ -99,7 +99,7 @@ public final class FingerprintTally {
   /**
    * Without a vote, a sender's fingerprint ends with its connection, so that an operator can end a
    * tie by stopping it. The others then wait again, in case it returns. A sender that takes no part
-   * in the decision does not extend a running wait, so it cannot hold the others up by
+   * in the decision does not extend a running wait, so each wait ends although it keeps
    * reconnecting.
    */
   public void onDisconnected(int sender, long nowNanos) {
