@@ -556,6 +556,10 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.3</version>
           <configuration>
+            <!-- The default also has Test*, which would run an integration test such as TestingPageIT among the unit tests. -->
+            <includes>
+              <include>**/*Test.java</include>
+            </includes>
             <forkCount>${test.forks}</forkCount>
             <argLine>${test.jvm}</argLine>
             <trimStackTrace>false</trimStackTrace>
