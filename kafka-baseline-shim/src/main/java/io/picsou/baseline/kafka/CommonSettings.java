@@ -130,14 +130,18 @@ final class CommonSettings {
   /**
    * Parses settings, and rejects unknown ones.
    *
+   * @param selector the setting whose value decides which others the definition has
    * @throws ConfigException naming the setting that is invalid, missing or unknown
    */
-  static AbstractConfig parse(ConfigDef def, Map<String, String> settings) {
+  static AbstractConfig parse(ConfigDef def, String selector, Map<String, String> settings) {
+    ConfigDef.ConfigKey choice = def.configKeys().get(selector);
+    Object chosen = settings.containsKey(selector) ? settings.get(selector) : choice.defaultValue;
+    choice.validator.ensureValid(selector, ConfigDef.parseType(selector, chosen, choice.type));
     for (String key : settings.keySet()) {
       if (!def.names().contains(key) && !key.startsWith(CLIENT_PREFIX)) {
         throw new ConfigException(
-            "Unknown setting %s: remove it; a setting of the Kafka client itself begins with %s"
-                .formatted(key, CLIENT_PREFIX));
+            "Unknown setting %1$s: remove it, or correct %2$s=%3$s; a setting of the Kafka client itself begins with %4$s"
+                .formatted(key, selector, chosen, CLIENT_PREFIX));
       }
     }
     return new AbstractConfig(def, settings, false);

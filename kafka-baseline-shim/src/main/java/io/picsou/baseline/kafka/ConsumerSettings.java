@@ -40,7 +40,7 @@ public final class ConsumerSettings {
    */
   public static ConsumerSettings of(Map<String, String> settings) {
     ConfigDef def = TargetSettings.define(define(), settings);
-    return new ConsumerSettings(CommonSettings.parse(def, settings));
+    return new ConsumerSettings(CommonSettings.parse(def, TargetSettings.TARGET, settings));
   }
 
   /** Returns the names of all settings, except those of the target and the Kafka client. */

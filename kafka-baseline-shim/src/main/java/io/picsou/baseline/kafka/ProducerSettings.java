@@ -43,7 +43,7 @@ public final class ProducerSettings {
    */
   public static ProducerSettings of(Map<String, String> settings) {
     ConfigDef def = SourceSettings.define(define(), settings);
-    return new ProducerSettings(CommonSettings.parse(def, settings));
+    return new ProducerSettings(CommonSettings.parse(def, SourceSettings.SOURCE, settings));
   }
 
   /** Returns the names of all settings, except those of the source and the Kafka client. */

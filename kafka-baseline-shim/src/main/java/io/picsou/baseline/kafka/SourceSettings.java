@@ -8,7 +8,7 @@ import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import io.picsou.rsm.file.FileConfig;
 import io.picsou.rsm.file.FileLogReader;
 import io.picsou.rsm.generator.GeneratorReader;
-import io.picsou.rsm.internal.RotatedPattern;
+import io.picsou.rsm.internal.rotation.RotatedPattern;
 import java.nio.file.Path;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;

@@ -115,6 +115,17 @@ class TextLogTest {
   }
 
   @Test
+  void aWrongOrMissingSourceIsNamed() {
+    settings.put("source", "FILE");
+    assertThatThrownBy(() -> ProducerSettings.of(settings))
+        .hasMessageContaining("Invalid value FILE for configuration source");
+
+    settings.remove("source");
+    assertThatThrownBy(() -> ProducerSettings.of(settings))
+        .hasMessageContaining("correct source=none");
+  }
+
+  @Test
   void aMissingLogIsNotIdle() throws Exception {
     Files.delete(log);
 

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Queue;
 import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.errors.ClusterAuthorizationException;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.internals.KafkaFutureImpl;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Test;
 class TopicsTest {
   private static CommonSettings settings() {
     return new CommonSettings(
-        CommonSettings.parse(
+        new AbstractConfig(
             CommonSettings.define(), Map.of("bootstrap.servers", "127.0.0.1:1", "replicas", "1")));
   }
 
