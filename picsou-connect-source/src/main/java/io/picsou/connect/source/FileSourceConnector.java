@@ -7,7 +7,7 @@ import io.picsou.connect.config.SettingsGroup;
 import io.picsou.connect.config.internal.RsmReplicas;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.file.FileConfig;
-import io.picsou.rsm.internal.RotatedPattern;
+import io.picsou.rsm.internal.rotation.RotatedPattern;
 import java.util.Set;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
@@ -22,7 +22,14 @@ public final class FileSourceConnector extends AbstractSourceConnector {
 
   static final OffsetFormat OFFSETS =
       OffsetFormat.withFields(
-              Set.of(POSITION, CHECKSUM, "first", "inode", "previous_inode", "previous_size"),
+              Set.of(
+                  POSITION,
+                  CHECKSUM,
+                  "position_seq",
+                  "first",
+                  "inode",
+                  "previous_inode",
+                  "previous_size"),
               OffsetFormat::isNonNegativeInteger)
           .and(
               "fingerprint",

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.READ;
 
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.internal.CopyState;
+import io.picsou.rsm.internal.FileBytes;
 import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -4,7 +4,8 @@ import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.internal.FileOffset;
 import io.picsou.rsm.internal.ResumableFileReader;
-import io.picsou.rsm.internal.RotatedPattern;
+import io.picsou.rsm.internal.rotation.RotatedPattern;
+import io.picsou.rsm.internal.rotation.RotationFields;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -113,7 +114,7 @@ public final class FileConfig {
       return new RotationFollower(
           path(), Path.of(rotated), after, fields, Disk.LOCAL, System::nanoTime);
     }
-    if (RotationMarks.of(fields).first() != 1 || fields.containsKey(RotationFollower.FILE)) {
+    if (RotationFields.of(fields).first() != 1 || fields.containsKey(RotationFields.FILE)) {
       throw RsmException.fatal(
           path() + " has been rotated, so its source needs the setting " + ROTATED);
     }

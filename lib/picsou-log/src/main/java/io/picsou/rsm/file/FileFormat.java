@@ -3,19 +3,21 @@ package io.picsou.rsm.file;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.proof.ProofVerifier;
+import io.picsou.rsm.internal.FileChecksum;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
 
 /** How a file stores entries. */
-enum FileFormat {
+enum FileFormat implements FileChecksum.Layout {
   /** A header, and then the encoded entries. */
   RECORDS,
 
   /** Each payload, followed by a line feed. */
   LINES;
 
-  int headerBytes() {
+  @Override
+  public int headerBytes() {
     return this == RECORDS ? LogHeader.BYTES : 0;
   }
 

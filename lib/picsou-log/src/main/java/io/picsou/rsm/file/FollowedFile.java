@@ -4,6 +4,8 @@ import static java.nio.file.StandardOpenOption.READ;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.internal.FileBytes;
+import io.picsou.rsm.internal.FileChecksum;
 import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -76,6 +78,29 @@ final class FollowedFile implements OpenFile {
       ReaderSync sync,
       UnwrittenPages pages)
       throws IOException {
+    this(
+        path,
+        Files.readAttributes(path, BasicFileAttributes.class).fileKey(),
+        sync == null ? FileChannel.open(path, READ) : sync.open(path),
+        format,
+        base,
+        start,
+        positionIsHint,
+        sync,
+        pages);
+  }
+
+  /** Takes over a file that is open already. */
+  FollowedFile(
+      Path path,
+      Object fileKey,
+      FileChannel channel,
+      FileFormat format,
+      long base,
+      FileOffset start,
+      boolean positionIsHint,
+      ReaderSync sync,
+      UnwrittenPages pages) {
     this.pages = pages;
     this.path = path;
     this.format = format;
@@ -83,9 +108,9 @@ final class FollowedFile implements OpenFile {
     this.start = start;
     this.positionIsHint = positionIsHint;
     this.last = start.sequence();
-    this.fileKey = Files.readAttributes(path, BasicFileAttributes.class).fileKey();
+    this.fileKey = fileKey;
     this.sync = sync;
-    this.channel = sync == null ? FileChannel.open(path, READ) : sync.open(path);
+    this.channel = channel;
   }
 
   /**
@@ -206,7 +231,7 @@ final class FollowedFile implements OpenFile {
 
   @Override
   public FileOffset offsetAfter(long sequence) {
-    uncovered = checksum.addUpTo(sequence, uncovered, format);
+    uncovered = checksum.addUpTo(sequence, uncovered, format::stored);
     return checksum.offset(sequence);
   }
 

@@ -8,6 +8,8 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.internal.FileBytes;
+import io.picsou.rsm.internal.FileChecksum;
 import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;

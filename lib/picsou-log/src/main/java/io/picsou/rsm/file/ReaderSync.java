@@ -40,8 +40,14 @@ final class ReaderSync {
     this.disk = disk;
   }
 
-  /** Opens a file of the log for reading, and makes its name durable where that is possible. */
+  /** Opens a file of the log for reading, and makes its name durable. */
   FileChannel open(Path file) throws IOException {
+    forceName(file);
+    return disk.open(file, READ);
+  }
+
+  /** Makes the name of a file durable, where that is possible. */
+  void forceName(Path file) throws IOException {
     try {
       disk.forceDirectory(file.toRealPath().getParent());
     } catch (ClosedChannelException e) {
@@ -50,7 +56,6 @@ final class ReaderSync {
       // A reader may lack the permission to list the directory.
       LOG.debug("The directory of {} cannot be synced", file, e);
     }
-    return disk.open(file, READ);
   }
 
   /**

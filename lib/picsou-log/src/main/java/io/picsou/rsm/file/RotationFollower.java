@@ -4,12 +4,17 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.file.FileContents.Content;
-import io.picsou.rsm.file.FileContents.Encoding;
 import io.picsou.rsm.internal.FileOffset;
+import io.picsou.rsm.internal.rotation.FileView;
+import io.picsou.rsm.internal.rotation.LogDirectory;
+import io.picsou.rsm.internal.rotation.Lookup;
+import io.picsou.rsm.internal.rotation.Lookup.Cause;
+import io.picsou.rsm.internal.rotation.RotationCursor;
+import io.picsou.rsm.internal.rotation.RotationFields;
+import io.picsou.rsm.internal.rotation.StartFinder;
+import io.picsou.rsm.internal.rotation.Wait;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,19 +31,23 @@ import java.util.function.LongSupplier;
  * by which its file can be found under any name.
  */
 final class RotationFollower extends PollingReader {
-  /** The fields in which an operator names the position of the next line. They are only read. */
-  static final String FILE = "file";
-
-  static final String LINE = "line";
+  /** How long the files may keep changing before that counts as an outage. */
+  private static final Duration MAX_PENDING = Duration.ofSeconds(30);
 
   private static final byte[] NO_BYTES = {};
+  private static final Lookup<?> READING = new Lookup.Found<>("");
+  private static final Lookup<?> TRUNCATED =
+      Lookup.blocked(
+          "The file that was being read was truncated or overwritten, as by copytruncate, which can"
+              + " lose lines. Let the rotator rename the file instead.");
 
-  private final Map<String, ?> givenFields;
-  private final RotationCursor cursor;
+  private final LogDirectory directory;
   private final Disk disk;
   private final LongSupplier nanoTime;
   private final ReaderSync sync;
   private final TornTailTracker tailTracker;
+  private final Wait failing;
+  private final Wait pending;
 
   /** Held during a poll, which closes the files itself if the reader is closed meanwhile. */
   private final ReentrantLock polling = new ReentrantLock();
@@ -46,19 +55,22 @@ final class RotationFollower extends PollingReader {
   /** The lines up to this one are dropped, because an offset without a position is after them. */
   private final long skipUpTo;
 
-  /** Where reading resumes if the file must be opened again. */
-  private FileOffset offset;
+  /** Whether line 1 must be that of the offset's fingerprint. An operator may name any line. */
+  private final boolean verifiesFingerprint;
 
-  private RotationMarks offsetMarks;
+  /** Finds the last offset, if the file must be opened again. */
+  private StartFinder finder;
+
+  /** Both are null unless a file is open. */
+  private volatile RotationCursor cursor;
 
   private OpenFile file;
 
-  /** The last line that was read from the open file and is not in {@link #offset} yet, or 0. */
-  private long lastRead;
+  /** The last line that was read, and whether {@link #finder} is still before it. */
+  private long last;
 
-  /** The marks and the position in the open file, or in that of the offset if none is open. */
-  private volatile RotationMarks marks;
-
+  private boolean hasNewOffset;
+  private volatile RotationFields fields;
   private volatile long position;
   private volatile boolean awaitsPages;
   private LogFingerprint.Builder firstLines = new LogFingerprint.Builder();
@@ -68,10 +80,10 @@ final class RotationFollower extends PollingReader {
 
   private long checkedNanos;
 
-  /** Why nothing can be read, or null, and since when. */
-  private volatile String problem;
+  /** The result of the last search for a file, and what it means for the source. */
+  private volatile Lookup<?> state = READING;
 
-  private long problemNanos;
+  private volatile String outage;
 
   /** Whether the file of the offset has lost bytes that were read from it. */
   private boolean wasTruncated;
@@ -84,43 +96,33 @@ final class RotationFollower extends PollingReader {
       Disk disk,
       LongSupplier nanoTime) {
     super(path);
-    this.givenFields = fields;
-    this.cursor = new RotationCursor(path, pattern, new FileContents(this::isClosed), nanoTime);
+    this.directory = new LogDirectory(path, pattern, nanoTime, this::isClosed);
     this.disk = disk;
     this.nanoTime = nanoTime;
     this.sync = new ReaderSync(path, disk);
     this.tailTracker = new TornTailTracker(path);
-    this.offsetMarks = RotationMarks.of(fields);
-    this.marks = offsetMarks;
+    this.failing = new Wait(REWRITE_TIMEOUT, nanoTime);
+    this.pending = new Wait(MAX_PENDING, nanoTime);
+    this.finder = new StartFinder(directory, after, fields);
+    this.fields = RotationFields.of(fields);
+    this.verifiesFingerprint = !fields.containsKey(RotationFields.FILE);
     this.skipUpTo = after.sequence();
-    if (fields.containsKey(FILE)) {
-      this.offset = FileOffset.after(after.sequence());
-    } else {
-      this.offset = after.position() > 0 ? after : FileOffset.after(Math.max(0, marks.first() - 1));
-    }
-    this.position = offset.position();
   }
 
   @Override
   Frame poll(int maxBytes) throws InterruptedException {
     polling.lock();
     try {
-      Frame frame = isClosed() ? null : readAfterSkipped(maxBytes);
-      problem = null;
-      return frame;
-    } catch (NoSuchFileException e) {
-      problem = null;
-      return null; // A rotation is renaming the files, so the next poll looks again.
-    } catch (RotationException e) {
-      if (cursor.hasLostFile()) {
-        closeFile(); // The offset may still find a file that has replaced it.
-      }
-      cursor.expireListing();
-      failIfLasting(e.getMessage());
-      return null;
+      Frame frame;
+      do {
+        frame = isClosed() ? null : next(maxBytes);
+      } while (frame != null && frame.last() <= skipUpTo);
+      return frame == null
+          ? null
+          : frame.slice(Math.max(frame.first(), skipUpTo + 1), frame.last());
     } catch (IOException e) {
       closeFile();
-      throwUnlessClosed(e, "line " + offset.sequence());
+      throwUnlessClosed(e, "line " + Math.max(skipUpTo, last));
       return null;
     } finally {
       polling.unlock();
@@ -130,43 +132,15 @@ final class RotationFollower extends PollingReader {
     }
   }
 
-  /** A rotation renames several files, and their names have gaps meanwhile. */
-  private void failIfLasting(String finding) {
-    problemNanos = problem == null ? nanoTime.getAsLong() : problemNanos;
-    problem =
-        ("%s cannot be followed after line %d, which is where this source has stopped or last"
-                + " committed. %s Do not reset the offsets. See"
-                + " docs/troubleshooting.md#a-rotated-file-is-missing")
-            .formatted(path, Math.max(skipUpTo, offset.sequence()), finding);
-    if (hasPassed(REWRITE_TIMEOUT, problemNanos)) {
-      throw new ReplacedLogException(problem);
+  private Frame next(int maxBytes) throws IOException {
+    if (hasNewOffset) {
+      finder = new StartFinder(directory, file.offsetAfter(last), fields.toMap());
+      hasNewOffset = false;
     }
-  }
-
-  private boolean hasPassed(Duration time, long sinceNanos) {
-    return nanoTime.getAsLong() - sinceNanos >= time.toNanos();
-  }
-
-  private Frame readAfterSkipped(int maxBytes) throws IOException, RotationException {
-    Frame frame;
-    do {
-      frame = next(maxBytes);
-    } while (frame != null && frame.last() <= skipUpTo && !isClosed());
-    return frame == null || frame.last() <= skipUpTo
-        ? null
-        : frame.slice(Math.max(frame.first(), skipUpTo + 1), frame.last());
-  }
-
-  private Frame next(int maxBytes) throws IOException, RotationException {
-    if (file == null && !resume()) {
+    if (file == null && !(directory.isListingDue() && resume())) {
       return null;
     }
-    if (lastRead > 0) {
-      offset = file.offsetAfter(lastRead);
-      offsetMarks = marks;
-      lastRead = 0;
-    }
-    if (hasPassed(REVALIDATION_INTERVAL, checkedNanos)) {
+    if (nanoTime.getAsLong() - checkedNanos >= REVALIDATION_INTERVAL.toNanos()) {
       if (file instanceof FollowedFile growing) {
         growing.revalidate(disk);
       }
@@ -174,59 +148,96 @@ final class RotationFollower extends PollingReader {
       checkedNanos = nanoTime.getAsLong();
     }
     Frame frame = readOpen(maxBytes);
-    while (frame == null && !awaitsPages && cursor.hasSuccessor()) {
+    while (frame == null && isAtEnd() && accept(cursor.findNext())) {
       // Only a read after the later file was seen shows that the old one is finished.
       frame = readOpen(maxBytes);
-      if (frame == null && !awaitsPages) {
+      if (frame == null && isAtEnd()) {
         continueInNextFile();
         frame = readOpen(maxBytes);
       }
     }
-    tailTracker.observe(file.tail(), System.nanoTime());
-    if (frame == null) {
-      return null;
-    }
-    lastRead = frame.last();
-    Frame lines = withUnfinishedLine(frame);
-    firstLines.add(lines);
-    marks = marks.with(firstLines.buildForText());
-    return lines;
+    return frame == null ? null : emit(frame);
   }
 
-  private Frame readOpen(int maxBytes) throws IOException, RotationException {
+  private boolean isAtEnd() {
+    return file != null && !awaitsPages;
+  }
+
+  /** Records the result of a search for a file, and returns whether there is one. */
+  private boolean accept(Lookup<?> result) {
+    state = result;
+    outage = null;
+    boolean hasFailed = failing.hasEnded(result.is(Cause.BLOCKED) ? result : READING);
+    boolean isOverdue = pending.hasEnded(result.is(Cause.PENDING));
+    if (!(result instanceof Lookup.Missing<?> missing)) {
+      return true;
+    }
+    switch (missing.cause()) {
+      case END -> {}
+      case NO_FILES -> outage = missing.reason();
+      case PENDING -> outage = isOverdue ? "the files of " + path + " keep changing" : null;
+      case REOPEN -> closeFile();
+      case BLOCKED -> {
+        outage = describe(missing.reason());
+        if (hasFailed) {
+          throw new ReplacedLogException(outage);
+        }
+      }
+    }
+    return false;
+  }
+
+  private String describe(String finding) {
+    return ("%s cannot be followed after line %d, which is where this source has stopped or last"
+            + " committed. %s Do not reset the offsets. See"
+            + " docs/troubleshooting.md#a-rotated-file-is-missing")
+        .formatted(path, Math.max(skipUpTo, last), finding);
+  }
+
+  private Frame readOpen(int maxBytes) throws IOException {
+    Frame frame;
     try {
-      Frame frame = file.next(maxBytes);
-      position = file.position();
-      awaitsPages = file.awaitsPages();
-      return frame;
+      frame = file.next(maxBytes);
     } catch (ReplacedLogException e) {
       closeFile(); // Its scanner may have passed bytes that were not returned.
       wasTruncated = true;
-      throw truncated();
+      accept(TRUNCATED);
+      return null;
     }
+    position = file.position();
+    awaitsPages = file.awaitsPages();
+    tailTracker.observe(file.tail(), System.nanoTime());
+    return frame;
   }
 
-  private static RotationException truncated() {
-    return new RotationException(
-        "The file that was being read was truncated or overwritten, as by copytruncate, which can"
-            + " lose lines. Let the rotator rename the file instead.");
-  }
-
-  private Frame withUnfinishedLine(Frame frame) {
-    if (unfinishedLine.length == 0) {
-      return frame;
+  private Frame emit(Frame frame) {
+    Frame lines = frame;
+    if (unfinishedLine.length > 0) {
+      List<Entry> joined = new ArrayList<>(frame.entries());
+      joined.set(0, Entry.of(frame.first(), join(unfinishedLine, joined.get(0).payload())));
+      unfinishedLine = NO_BYTES;
+      lines = Frame.of(joined);
     }
-    List<Entry> lines = new ArrayList<>(frame.entries());
-    lines.set(0, Entry.of(frame.first(), join(unfinishedLine, lines.get(0).payload())));
-    unfinishedLine = NO_BYTES;
-    return Frame.of(lines);
+    firstLines.add(lines);
+    if (verifiesFingerprint && !fields.fingerprint().matches(firstLines.build())) {
+      closeFile();
+      throw new ReplacedLogException(
+          describe("The log's first file is gone, so its lines cannot be counted from the start."));
+    }
+    fields = fields.with(firstLines.buildForText());
+    last = frame.last();
+    hasNewOffset = true;
+    if (state.is(Cause.PENDING)) {
+      accept(READING);
+    }
+    return lines;
   }
 
   private byte[] join(byte[] first, byte[] second) {
     if ((long) first.length + second.length > LineScanner.MAX_LINE_BYTES) {
       throw RsmException.fatal(
           "%s: line %d spans several files, and has more than %d bytes, which is the limit for an entry"
-              .formatted(path, offset.sequence() + 1, LineScanner.MAX_LINE_BYTES));
+              .formatted(path, last + 1, LineScanner.MAX_LINE_BYTES));
     }
     return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();
   }
@@ -235,79 +246,37 @@ final class RotationFollower extends PollingReader {
     byte[] rest = file.rest();
     unfinishedLine = join(unfinishedLine, rest);
     cursor.advance(file.position() + rest.length);
-    open(offset.sequence() + 1, FileOffset.after(offset.sequence()));
+    file.close();
+    open(last + 1, FileOffset.after(last));
   }
 
   /** Opens the file of the offset. Returns false if there is none yet. */
-  private boolean resume() throws IOException, RotationException {
-    closeFile();
-    marks = offsetMarks;
+  private boolean resume() throws IOException {
+    Lookup<StartFinder.Start> result = finder.find();
+    if (!(result instanceof Lookup.Found<StartFinder.Start> found)) {
+      return accept(wasTruncated && result.is(Cause.BLOCKED) ? TRUNCATED : result);
+    }
+    StartFinder.Start start = found.value();
+    cursor = start.cursor();
+    // A program may write the same bytes again, but a copy of them means copytruncate.
+    if (wasTruncated && finder.recordsOtherInode(cursor.file())) {
+      closeFile();
+      return accept(TRUNCATED);
+    }
+    wasTruncated = false;
     unfinishedLine = NO_BYTES;
-    if (!moveCursor()) {
-      return false;
-    }
-    FileOffset after = offset;
-    long first = marks.first();
-    if (offset.position() == 0) {
-      long skipped =
-          givenFields.containsKey(FILE) ? RotationMarks.number(givenFields, LINE, 1) - 1 : 0;
-      after = FileChecksum.renumber(afterLines(skipped), offset.sequence());
-      first = Math.max(0, offset.sequence() + 1 - skipped);
-    }
-    if (first == 1 && after.sequence() > 0) {
+    last = start.after().sequence();
+    if (start.first() == 1 && last > 0) {
       rereadFirstLines();
     }
-    open(first, after);
-    return true;
-  }
-
-  private boolean moveCursor() throws IOException, RotationException {
-    if (offset.position() == 0) {
-      if (givenFields.get(FILE) instanceof String name) {
-        return cursor.moveToFile(name);
-      }
-      boolean isNewLog = skipUpTo == 0 && !givenFields.containsKey(RotationMarks.FIRST);
-      return isNewLog ? cursor.moveToStart() : cursor.moveToOldest();
-    }
-    boolean isOfCurrent = marks.inode() == 0 && !givenFields.containsKey(RotationMarks.FIRST);
-    boolean hasMoved;
-    try {
-      hasMoved = cursor.moveToOffset(offset, marks, isOfCurrent);
-    } catch (RotationException e) {
-      throw wasTruncated ? truncated() : e;
-    }
-    // A program may write the same bytes again, but a copy of them means copytruncate.
-    if (hasMoved && wasTruncated && cursor.file().file().inode() != marks.inode()) {
-      throw truncated();
-    }
-    wasTruncated &= !hasMoved;
-    return hasMoved;
-  }
-
-  /** Returns the offset after the first lines of the cursor's file. */
-  private FileOffset afterLines(long count) throws IOException, RotationException {
-    if (count == 0) {
-      return FileOffset.after(0);
-    }
-    try (OpenFile lines = reader(1, FileOffset.after(0), null)) {
-      for (Frame frame = lines.next(LogScanner.BLOCK_BYTES);
-          frame != null;
-          frame = lines.next(LogScanner.BLOCK_BYTES)) {
-        if (frame.last() >= count) {
-          return lines.offsetAfter(count);
-        }
-      }
-    }
-    throw new RotationException(
-        "The offset names line %d of %s, which is shorter. Correct the offset."
-            .formatted(count + 1, cursor.file().file()));
+    open(start.first(), start.after());
+    return accept(READING);
   }
 
   /** Lets the fingerprint of a young log continue to grow after a restart. */
   private void rereadFirstLines() throws IOException {
     LogFingerprint.Builder again = new LogFingerprint.Builder();
-    try (OpenFile lines = reader(1, FileOffset.after(0), null)) {
-      long last = offset.sequence();
+    try (OpenFile lines = new StreamedFile(path, cursor.file().stream(), FileOffset.after(0))) {
       boolean needsMore = true;
       while (needsMore && lines.position() < FingerprintReader.MAX_BYTES) {
         Frame frame = lines.next(LogScanner.BLOCK_BYTES);
@@ -318,49 +287,38 @@ final class RotationFollower extends PollingReader {
       }
     }
     // Line 1 may have begun in an earlier file.
-    boolean beginsHere = marks.fingerprint().length() > 0 || marks.previous().size() == 0;
-    if (beginsHere && again.build().matches(marks.fingerprint())) {
+    boolean beginsHere = fields.fingerprint().length() > 0 || fields.previous().size() == 0;
+    if (beginsHere && again.build().matches(fields.fingerprint())) {
       firstLines = again;
     }
   }
 
   private void open(long first, FileOffset after) throws IOException {
-    OpenFile finished = file;
-    file = null;
-    if (finished != null) {
-      finished.close();
+    FileView view = cursor.file();
+    Path name = view.file().path();
+    if (view.isGzip()) {
+      sync.throwFailure();
+      sync.force(view.channel(), last + 1);
+      file = new StreamedFile(name, view.stream(), after);
+    } else {
+      sync.forceName(name);
+      UnwrittenPages pages = UnwrittenPages.of(name, disk, nanoTime);
+      file =
+          new FollowedFile(
+              name,
+              view.file().key(),
+              view.channel(),
+              FileFormat.LINES,
+              first,
+              after,
+              /* positionIsHint= */ false,
+              sync,
+              pages);
     }
-    file = reader(first, after, sync);
-    marks =
-        new RotationMarks(
-            first, cursor.file().file().inode(), cursor.previous(), marks.fingerprint());
+    fields =
+        new RotationFields(first, view.file().inode(), cursor.previous(), fields.fingerprint());
     position = after.position();
     checkedNanos = nanoTime.getAsLong();
-  }
-
-  /**
-   * @param durable makes the lines durable before they are returned, or is null
-   */
-  private OpenFile reader(long first, FileOffset after, ReaderSync durable) throws IOException {
-    Content content = cursor.file();
-    if (content.encoding() == Encoding.GZIP) {
-      if (durable != null) {
-        durable.throwFailure();
-        durable.force(content.channel(), after.sequence() + 1);
-      }
-      return new GzipFile(content, after);
-    }
-    Path name = content.file().path();
-    UnwrittenPages pages =
-        durable == null ? UnwrittenPages.ignored() : UnwrittenPages.of(name, disk, nanoTime);
-    FollowedFile opened =
-        new FollowedFile(
-            name, FileFormat.LINES, first, after, /* positionIsHint= */ false, durable, pages);
-    if (content.file().refresh().isEmpty()) {
-      opened.close();
-      throw new NoSuchFileException(name.toString());
-    }
-    return opened;
   }
 
   @Override
@@ -370,23 +328,27 @@ final class RotationFollower extends PollingReader {
 
   @Override
   public Map<String, Object> offsetFields() {
-    return marks.fields();
+    return fields.toMap();
   }
 
   @Override
   public LogFingerprint fingerprint() {
-    return marks.fingerprint();
+    return fields.fingerprint();
   }
 
   @Override
   public boolean awaitsFinalBytes() {
-    return awaitsPages || cursor.isWaiting();
+    return awaitsPages || state.is(Cause.PENDING) || state.is(Cause.REOPEN);
   }
 
   @Override
   public long unreadBytes() {
+    RotationCursor open = cursor;
+    boolean isEmpty = state.is(Cause.END) || state.is(Cause.NO_FILES);
     try {
-      return cursor.unreadBytes(position);
+      return open == null
+          ? Math.max(isEmpty ? 0 : 1, directory.currentBytes())
+          : open.unreadBytes(position);
     } catch (IOException e) {
       return 0; // The next read reports it.
     }
@@ -394,7 +356,7 @@ final class RotationFollower extends PollingReader {
 
   @Override
   public String outage() {
-    return problem == null ? cursor.outage().orElse(null) : problem;
+    return outage;
   }
 
   @Override
@@ -412,12 +374,14 @@ final class RotationFollower extends PollingReader {
 
   private void closeFile() {
     OpenFile open = file;
+    RotationCursor held = cursor;
     file = null;
-    lastRead = 0;
+    cursor = null;
+    awaitsPages = false;
     try {
       release(open);
     } finally {
-      release(cursor);
+      release(held);
     }
   }
 }

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.READ;
 
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.internal.FileChecksum;
 import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,5 +1,6 @@
 package io.picsou.rsm.file;
 
+import io.picsou.rsm.internal.FileBytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -13,9 +13,7 @@
  * {@code DurableScanner} keeps a source from sending entries that are not on disk yet. {@code
  * FingerprintReader} computes the log's {@code LogFingerprint}.
  *
- * <p>A rotated text log (docs/connectors/rotation.md) is read by {@code RotationFollower}, through
- * a {@code FollowedFile} or a {@code GzipFile}. {@code RotatedFiles} lists its files, {@code
- * RotationOrder} decides which follows which, and {@code OffsetSearch} finds the file of an offset.
- * {@code RotationCursor} keeps the position from one listing to the next.
+ * <p>{@code RotationFollower} reads the lines of a rotated text log, through a {@code FollowedFile}
+ * or a {@code StreamedFile}. The package {@code io.picsou.rsm.internal.rotation} finds its files.
  */
 package io.picsou.rsm.file;

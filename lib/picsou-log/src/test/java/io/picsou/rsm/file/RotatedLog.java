@@ -10,6 +10,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Duration;
 import java.time.LocalDate;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayDeque;
@@ -19,6 +20,7 @@ import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
 
@@ -38,6 +40,7 @@ final class RotatedLog {
     LOG4J_NOMAX,
     LOG4J_MIN,
     LOG4J_WITHOUT_DATE,
+    LOG4J_WITH_COUNTER_LAST,
     DOCKER,
     KUBELET,
     SYMBOLIC_LINK,
@@ -78,6 +81,7 @@ final class RotatedLog {
   private int rotations;
   private int ofDay;
   private long ticks;
+  private long millis = 1_800_000_000_000L;
 
   RotatedLog(Path directory, Rotator rotator) throws IOException {
     this.path = directory.resolve("a-1.txt");
@@ -108,7 +112,36 @@ final class RotatedLog {
   }
 
   void touch(Path file) throws IOException {
-    Files.setLastModifiedTime(file, FileTime.fromMillis(1_800_000_000_000L + 100 * ++ticks));
+    ticks++;
+    millis += 100;
+    Files.setLastModifiedTime(file, FileTime.fromMillis(millis));
+  }
+
+  /** Moves the clock, which may go back. */
+  void pass(Duration time) {
+    millis += time.toMillis();
+  }
+
+  /** Replaces each file by a copy with a new time, in the order of the names, as cp does. */
+  void copyFolder() throws IOException {
+    try (Stream<Path> files = Files.list(path.getParent())) {
+      for (Path file : files.sorted().toList()) {
+        boolean isLink = file.equals(path) && rotator.writesDatedFiles();
+        if (file.getFileName().toString().startsWith("a-1") && !isLink) {
+          rewrite(file, Files.readAllBytes(file));
+        }
+      }
+    }
+    if (rotator == Rotator.HARD_LINK) {
+      Files.delete(path);
+      Files.createLink(path, written);
+    }
+  }
+
+  /** Replaces a file by a new one with another content, as sed -i does. */
+  void rewrite(Path file, byte[] content) throws IOException {
+    delete(file);
+    touch(Files.write(file, content));
   }
 
   private void create(Path file) throws IOException {
@@ -200,6 +233,7 @@ final class RotatedLog {
         rename(rotator == Rotator.LOG4J_NOMAX ? log4jName(date, ofDay) : log4jName("", rotations));
         compress(newest);
       }
+      case LOG4J_WITH_COUNTER_LAST -> rename(named("." + rotations));
       case LOG4J_MIN -> {
         renumber(Math.max(0, newest - ofDay + 1), counter -> log4jName(day + "-", counter));
         rename(log4jName(day + "-", 1));

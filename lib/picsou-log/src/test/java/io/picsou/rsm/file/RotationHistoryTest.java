@@ -1,7 +1,9 @@
 package io.picsou.rsm.file;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.file.RotatedLog.Rotator;
 import io.picsou.rsm.internal.CopyOfLog;
@@ -9,6 +11,7 @@ import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,10 +25,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Appends to a text log, rotates it as each {@link Rotator} does, and restarts and kills its source
- * and its sink at random. Files begin with equal headers, get the inodes of deleted ones, and are
- * decompressed and deleted. The segments of the copy must always join up to a prefix of what was
- * written, and in the end to all of it, unless an unread file was deleted. {@code picsou.histories}
- * and {@code picsou.first} select the histories.
+ * and its sink at random. The rotator takes steps between any two file operations of the source.
+ * Files begin with equal headers, get the inodes of deleted ones or of another volume, and are
+ * decompressed, copied and deleted. A second reader repeats lines from a recorded offset. The
+ * segments of the copy must always join up to a prefix of what was written, and in the end to all
+ * of it, unless an unread file was deleted. {@code picsou.histories} and {@code picsou.first}
+ * select the histories.
  */
 @Tag("seeded")
 class RotationHistoryTest {
@@ -85,6 +90,21 @@ class RotationHistoryTest {
 
     private long linesDeleted;
 
+    /** The inodes of the compressed files by their real ones, if they are on another volume. */
+    private final Map<Object, Object> archiveInodes = new HashMap<>();
+
+    private final boolean hasTwoVolumes;
+    private final ObservedFileSystem files =
+        new ObservedFileSystem(this::beforeFileOperation, this::changeAttributes);
+
+    /** The application and its rotator, while they run between the source's operations. */
+    private SteppedProgram rotating;
+
+    private int operationsPerStep;
+    private final boolean copiesFolders;
+    private boolean wasCopied;
+    private final List<Offset> recorded = new ArrayList<>();
+
     History(Path directory, long seed) throws IOException {
       random = new Random(new SplittableRandom(seed).nextLong());
       List<Rotator> rotators = List.of(Rotator.values());
@@ -92,21 +112,33 @@ class RotationHistoryTest {
       log = new RotatedLog(Files.createDirectory(directory), rotator);
       header = List.of("", "id,state\n", "column,".repeat(50) + "\n").get(random.nextInt(3));
       deletesUnreadFiles = random.nextInt(4) == 0;
+      hasTwoVolumes = random.nextInt(3) == 0;
+      // The manual says that the times are needed for fileIndex="min", and for decompressed files.
+      copiesFolders = rotator != Rotator.LOG4J_MIN && random.nextInt(3) == 0;
       copy = directory.resolve("copy");
     }
 
     void run() throws Exception {
       write(header);
+      if (copiesFolders && random.nextBoolean()) {
+        for (int count = random.nextInt(4); count >= 0; count--) {
+          append();
+          rotate(() -> {});
+        }
+        copyFolder();
+        append();
+      }
       start();
       for (int step = 0; step < STEPS && !hasStopped; step++) {
-        switch (random.nextInt(14)) {
+        switch (random.nextInt(15)) {
           case 0, 1, 2 -> append();
-          case 3, 4 -> rotate();
+          case 3, 4 -> rotateBesideSource();
           case 5 -> commit();
           case 6 -> restart();
           case 7 -> removeOldFiles();
           case 8 -> stayStopped();
           case 9 -> decompress();
+          case 10 -> readAgain();
           default -> transfer();
         }
         assertThat(written.toString()).startsWith(copied());
@@ -173,11 +205,98 @@ class RotationHistoryTest {
         if (random.nextBoolean()) {
           append();
         }
-        rotate();
+        rotate(() -> {});
         removeOldFiles();
         log.freeInodes();
       }
+      if (copiesFolders && random.nextInt(3) == 0) {
+        copyFolder();
+      }
       start();
+    }
+
+    private void copyFolder() throws IOException {
+      log.copyFolder();
+      wasCopied = true;
+    }
+
+    /** Gives each compressed file the inode that the current file has on its own volume. */
+    private void changeAttributes(Path file, Map<String, Object> attributes) throws IOException {
+      if (hasTwoVolumes && file.toString().endsWith(".gz") && Files.exists(log.path)) {
+        Object current = Files.getAttribute(log.path, "unix:ino");
+        boolean isTaken = archiveInodes.containsValue(current);
+        attributes.compute(
+            "ino", (name, real) -> archiveInodes.computeIfAbsent(real, r -> isTaken ? r : current));
+        attributes.computeIfPresent("dev", (name, device) -> (Long) device + 1);
+      }
+    }
+
+    private void beforeFileOperation() {
+      if (rotating != null && random.nextInt(operationsPerStep) == 0) {
+        rotating.step(1 + random.nextInt(3));
+      }
+    }
+
+    private void rotateBesideSource() throws InterruptedException {
+      if (random.nextInt(4) == 0) {
+        restart();
+      }
+      operationsPerStep = 1 << random.nextInt(7);
+      rotating =
+          new SteppedProgram(
+              beforeStep -> {
+                for (int count = random.nextInt(2); count >= 0; count--) {
+                  rotate(beforeStep);
+                  beforeStep.look();
+                  if (random.nextBoolean()) {
+                    append();
+                  }
+                }
+              });
+      // A rotator finishes before a source gives up, which takes three seconds.
+      for (int poll = 0; poll < 10 && rotating != null && !rotating.hasEnded(); poll++) {
+        rotating.step(random.nextInt(3));
+        transfer(Duration.ofMillis(250).toNanos());
+      }
+      finishRotating();
+    }
+
+    private void finishRotating() {
+      if (rotating != null) {
+        rotating.step(Integer.MAX_VALUE);
+        rotating = null;
+      }
+    }
+
+    /** A second reader gets the same lines as the first one did, or none. */
+    private void readAgain() throws InterruptedException {
+      if (recorded.isEmpty()) {
+        return;
+      }
+      Offset anchor = recorded.get(random.nextInt(recorded.size()));
+      long end = anchor.position().sequence();
+      long after = random.nextLong(((Number) anchor.fields().get("first")).longValue(), end + 1);
+      Map<String, Object> fields = new HashMap<>(anchor.fields());
+      fields.put("position_seq", end);
+      FileOffset start =
+          new FileOffset(after, anchor.position().position(), anchor.position().checksum());
+      List<String> lines = written.toString().lines().toList();
+      try (RotationFollower second = open(new Offset(start, fields))) {
+        for (int poll = 0; after < end; poll++) {
+          assertThat(poll).as("the polls of the second reader").isLessThan(100);
+          now += Duration.ofSeconds(1).toNanos();
+          Frame frame = second.poll(2_000);
+          for (Entry line : frame == null ? List.<Entry>of() : frame.entries()) {
+            assertThat(line.sequence()).isEqualTo(++after);
+            assertThat(new String(line.payload(), UTF_8)).isEqualTo(lines.get((int) after - 1));
+          }
+        }
+      } catch (ReplacedLogException e) {
+        boolean isShort = anchor.position().position() < 256 + header.length();
+        assertThat(end <= linesDeleted || isShort || e.getMessage().contains("decompressed"))
+            .as("%s", e)
+            .isTrue();
+      }
     }
 
     private void decompress() throws IOException {
@@ -185,6 +304,7 @@ class RotationHistoryTest {
       // A file that no rotator deletes hides the deletion of later ones, as the manual says.
       if (index < 0
           || deletesUnreadFiles
+          || copiesFolders
           || committed.position().sequence() == 0
           || !log.isCompressed(index)) {
         return;
@@ -199,22 +319,18 @@ class RotationHistoryTest {
       }
     }
 
-    private void rotate() throws IOException {
+    private void rotate(RotatedLog.Observer beforeStep) throws IOException {
       if (random.nextInt(4) == 0) {
         log.nextDay();
       }
-      log.rotate(
-          () -> {
-            if (random.nextInt(3) == 0) {
-              transfer(0);
-            }
-          });
+      log.pass(Duration.ofMinutes(5));
+      log.rotate(beforeStep);
       linesAtRotation.add(lines());
       write(header);
     }
 
     private void transfer() {
-      transfer(random.nextLong(2 * RotationCursor.SWITCH_TIME.toNanos()));
+      transfer(random.nextLong(Duration.ofSeconds(2).toNanos()));
     }
 
     private void transfer(long afterNanos) {
@@ -225,6 +341,7 @@ class RotationHistoryTest {
           sink.requireLog(source.fingerprint());
           sink.apply(frame);
           read = new Offset(source.offsetAfter(frame.last()), source.offsetFields());
+          recorded.add(read);
         }
       } catch (ReplacedLogException e) {
         onStop(e);
@@ -236,7 +353,8 @@ class RotationHistoryTest {
     /** Without a loss, the source stops only as the manual says, and its remedies then work. */
     private void onStop(ReplacedLogException stop) {
       source.close();
-      if (hasLostLines) {
+      finishRotating();
+      if (hasLostLines || (wasCopied && stop.getMessage().contains("Neither the names nor"))) {
         hasStopped = true;
         return;
       }
@@ -253,7 +371,7 @@ class RotationHistoryTest {
             linesAtRotation.subList(0, index).stream().anyMatch(n -> n > linesDeleted);
         boolean hadOnlyHeader =
             ((Number) fields.get("previous_size")).longValue() == header.length();
-        assertThat(!hasPredecessor || (hadOnlyHeader && !rotator.keepsTimes()))
+        assertThat(!hasPredecessor || wasCopied || (hadOnlyHeader && !rotator.keepsTimes()))
             .as("%s", stop)
             .isTrue();
         fields.put("file", file.getFileName().toString());
@@ -287,14 +405,17 @@ class RotationHistoryTest {
 
     private void startSource() {
       read = committed;
-      source =
-          new RotationFollower(
-              log.path,
-              log.pattern(),
-              committed.position(),
-              committed.fields(),
-              Disk.LOCAL,
-              () -> now);
+      source = open(committed);
+    }
+
+    private RotationFollower open(Offset offset) {
+      return new RotationFollower(
+          files.wrap(log.path),
+          files.wrap(log.pattern()),
+          offset.position(),
+          offset.fields(),
+          Disk.LOCAL,
+          () -> now);
     }
 
     private void start() {
@@ -332,7 +453,7 @@ class RotationHistoryTest {
 
     /** The manual lists this limit: another file can be taken for that of the committed offset. */
     private boolean mayBeMistaken() {
-      long first = RotationMarks.of(committed.fields()).first();
+      long first = ((Number) committed.fields().get("first")).longValue();
       List<String> lines =
           written
               .toString()

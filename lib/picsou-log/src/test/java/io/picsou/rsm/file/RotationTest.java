@@ -4,7 +4,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardCopyOption.COPY_ATTRIBUTES;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.APPEND;
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -16,14 +15,9 @@ import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.IntStream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,75 +27,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * A source follows a rotated text log, or stops before the lines that it cannot prove to be next.
  */
-class RotationTest {
-  private final List<String> lines = new ArrayList<>();
-  private RotatedLog log;
-  private RotationFollower reader;
-  private FileOffset offset = FileOffset.after(0);
-  private Map<String, ?> fields = Map.of();
-  private long now;
-
-  @BeforeEach
-  void readTheFirstFile(@TempDir Path directory) throws Exception {
-    log = new RotatedLog(directory, Rotator.LOGROTATE);
-    log.append("id,state\n");
-    restart();
-    read();
-  }
-
-  @AfterEach
-  void stop() {
-    reader.close();
-  }
-
-  private void restart() {
-    if (reader != null) {
-      reader.close();
-    }
-    reader = new RotationFollower(log.path, log.pattern(), offset, fields, Disk.LOCAL, () -> now);
-  }
-
-  /** Restarts with an offset that an operator has written. */
-  private void restartAt(int sequence, Map<String, ?> given) {
-    lines.subList(sequence, lines.size()).clear();
-    offset = FileOffset.after(sequence);
-    fields = given;
-    restart();
-  }
-
-  private static long inode(Path file) throws IOException {
-    return ListedFile.at(file, null).orElseThrow().inode();
-  }
-
-  /** Reads until all waits have ended. */
-  private List<String> read() throws InterruptedException {
-    for (int round = 0; round < 4; round++) {
-      for (Frame frame = reader.poll(1_000); frame != null; frame = reader.poll(1_000)) {
-        for (Entry entry : frame.entries()) {
-          lines.add(new String(entry.payload(), UTF_8));
-          assertThat(entry.sequence()).isEqualTo(lines.size());
-        }
-        offset = reader.offsetAfter(frame.last());
-        fields = reader.offsetFields();
-      }
-      now += PollingReader.REWRITE_TIMEOUT.toNanos();
-    }
-    return lines;
-  }
-
-  private void rotateAndAppend(String... texts) throws IOException {
-    for (String text : texts) {
-      log.rotate();
-      log.append(text);
-    }
-  }
-
-  private void assertStopsBefore(long line, String reason) {
-    assertThatThrownBy(this::read)
-        .hasMessageContainingAll("cannot be followed after line " + (line - 1), reason);
-    assertThat(lines).hasSize((int) line - 1);
-  }
-
+class RotationTest extends RotationFixture {
   @Test
   void theOldFileIsReadUntilTheNewOneHasContent() throws Exception {
     log.rotate();
@@ -205,6 +131,31 @@ class RotationTest {
   }
 
   @Test
+  void membersThatAreAppendedToAGzipFileAreRead() throws Exception {
+    Files.delete(log.path);
+    Path file = Files.write(named(".20270103.gz"), RotatedLog.gzip("1\n".getBytes(UTF_8)));
+    restartAt(0, Map.of());
+    read();
+    Files.write(file, RotatedLog.gzip("2\n".getBytes(UTF_8)), APPEND);
+    log.append(named(".20270104"), "3\n");
+
+    assertThat(read()).containsExactly("1", "2", "3");
+  }
+
+  /** Logback leaves such a file on a full disk, and deletes the original. */
+  @ParameterizedTest
+  @ValueSource(strings = {".gz", ".zip"})
+  void aCompressedFileWithoutBytesIsDamaged(String suffix) throws Exception {
+    rotateAndAppend("2\n", "3\n");
+    Files.delete(log.rotated.get(1));
+    log.touch(Files.createFile(named(".1" + suffix)));
+    assertStopsBefore(2, "a-1.txt.1" + suffix + " is incomplete or damaged");
+
+    restartAt(0, Map.of());
+    assertThat(read()).containsExactly("3");
+  }
+
+  @Test
   void anUnreadFileInAnotherFormatStopsTheSource() throws Exception {
     rotateAndAppend("2\n", "3\n");
     toXz(log.rotated.get(1));
@@ -275,10 +226,6 @@ class RotationTest {
     assertStopsBefore(2, name + " matches file.rotated.pattern, but");
   }
 
-  private static String numbered(int first, int last) {
-    return IntStream.rangeClosed(first, last).mapToObj(line -> line + "\n").collect(joining());
-  }
-
   @ParameterizedTest
   @CsvSource({"false, 0", "false, 1", "true, 0", "true, 1"})
   void aBackupWithADateIsNotRead(boolean isCompressed, int rotations) throws Exception {
@@ -330,23 +277,6 @@ class RotationTest {
   }
 
   @Test
-  void namesThatAreUsedInACircleAreRefused() throws Exception {
-    log.append(Path.of(log.path + ".1"), "2\n");
-    log.append(Path.of(log.path + ".2"), "3\n");
-    restartAt(0, Map.of());
-
-    assertStopsBefore(1, "imply another order");
-  }
-
-  @Test
-  void aNewFileWhoseNameSortsEarlierStopsTheSource() throws Exception {
-    Files.move(log.path, Path.of(log.path + ".31122026"));
-    log.append(Path.of(log.path + ".01012027"), "2\n");
-
-    assertStopsBefore(2, "imply another order");
-  }
-
-  @Test
   void aCounterMayContinueInTheNextPeriodWithoutACurrentFile() throws Exception {
     Files.move(log.path, Path.of(log.path + ".2027-01-02-1"));
     log.append(Path.of(log.path + ".2027-01-03-2"), "2\n");
@@ -377,33 +307,6 @@ class RotationTest {
     restart();
 
     assertStopsBefore(4, "may only begin alike");
-  }
-
-  @Test
-  void numberedFilesStayAfterASwitchToDates() throws Exception {
-    rotateAndAppend("2\n");
-    for (int day = 1; day <= 2; day++) {
-      Files.move(log.path, Path.of(log.path + "-2027010" + day));
-      log.append(2 + day + "\n");
-    }
-    log.compress(0);
-    restart();
-
-    assertThat(read()).containsExactly("id,state", "2", "3", "4");
-  }
-
-  @Test
-  void aDayOfTheMonthAloneDoesNotRepeatTheLastMonth() throws Exception {
-    Path old = Files.write(Path.of(log.path + ".02.gz"), RotatedLog.gzip("old\n".getBytes(UTF_8)));
-    Path older = Files.copy(old, Path.of(log.path + ".03.gz"));
-    Path oldest = Files.copy(old, Path.of(log.path + ".04.gz"));
-    Files.setLastModifiedTime(old, FileTime.fromMillis(1_000));
-    Files.setLastModifiedTime(older, FileTime.fromMillis(2_000));
-    Files.setLastModifiedTime(oldest, FileTime.fromMillis(3_000));
-    Files.move(log.path, Path.of(log.path + ".01"));
-    log.append("2\n");
-
-    assertStopsBefore(2, "another order than their modification times");
   }
 
   @Test
@@ -564,37 +467,6 @@ class RotationTest {
   }
 
   @Test
-  void numbersMayGrowWithTime() throws Exception {
-    Files.move(log.path, Path.of(log.path + ".1"));
-    log.append(Path.of(log.path + ".2"), "2\n");
-    log.append("3\n");
-
-    assertThat(read()).containsExactly("id,state", "2", "3");
-  }
-
-  @Test
-  void aWrongTimeDoesNotReverseTheOrderAfterTheOffset() throws Exception {
-    log.append("x".repeat(1_000) + "\n");
-    read();
-    rotateAndAppend("3\n", "4\n");
-    log.touch(log.rotated.get(0));
-    restart();
-
-    assertStopsBefore(3, "imply another order");
-  }
-
-  @Test
-  void aWrongTimeDoesNotRepeatTheFileBeforeTheOffset() throws Exception {
-    rotateAndAppend("2\n");
-    read();
-    rotateAndAppend("3\n");
-    log.touch(log.rotated.get(0));
-    restart();
-
-    assertStopsBefore(3, "imply another order");
-  }
-
-  @Test
   void theFilesMayMoveToAnotherDisk(@TempDir Path disk) throws Exception {
     log.append("x".repeat(1_000) + "\n");
     read();
@@ -621,5 +493,34 @@ class RotationTest {
 
     assertThat(read()).containsExactly("id,state", "2", "3", "4");
     assertThat(reader.fingerprint()).isEqualTo(fingerprint).isNotEqualTo(LogFingerprint.UNKNOWN);
+  }
+
+  @Test
+  void linesAreNotCountedFromAnotherFirstFile() throws Exception {
+    rotateAndAppend("2\n3\n");
+    String fingerprint = reader.fingerprint().toString();
+    log.deleteOldest();
+    restartAt(1, Map.of("fingerprint", fingerprint));
+
+    assertStopsBefore(2, "first file is gone");
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1, 7})
+  void aSecondReaderRepeatsTheLinesOfTheFileOfAnOffset(int after) throws Exception {
+    rotateAndAppend("older\n" + numbered(1, 100));
+    restartAt(0, Map.of("file", "a-1.txt", "line", 2));
+    read();
+    rotateAndAppend("101\n");
+    log.deleteOldest();
+    log.compress(0);
+    Map<String, Object> rewound = new HashMap<>(fields);
+    rewound.put("position_seq", 100);
+    lines.subList(after, 100).clear();
+    offset = new FileOffset(after, offset.position(), offset.checksum());
+    fields = rewound;
+    restart();
+
+    assertThat(read()).isEqualTo(numbered(1, 101).lines().toList());
   }
 }

@@ -11,6 +11,7 @@ import ch.qos.logback.core.encoder.EchoEncoder;
 import ch.qos.logback.core.rolling.RollingFileAppender;
 import ch.qos.logback.core.rolling.SizeAndTimeBasedRollingPolicy;
 import ch.qos.logback.core.util.FileSize;
+import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.internal.FileOffset;
 import io.picsou.testkit.InstalledProgram;
@@ -22,10 +23,15 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.logging.log4j.core.LoggerContext;
 import org.apache.logging.log4j.core.config.ConfigurationSource;
 import org.apache.logging.log4j.core.config.xml.XmlConfiguration;
@@ -39,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /**
  * Follows logs that the real logrotate, Logback and Log4j 2 rotate, with the names, patterns and
  * settings of the manual's table. The source starts on a used directory, runs, and is killed.
+ * {@code picsou.rotations} scales the longest test.
  */
 class RotatorsIT {
   private static final Path CHECKOUT = Path.of("../..");
@@ -46,6 +53,8 @@ class RotatorsIT {
 
   /** This many lines fill a file of the Java libraries. */
   private static final int LINES_PER_FILE = 40;
+
+  private static final int ROTATIONS = Integer.getInteger("picsou.rotations", 3_000);
 
   private static final String FILE_SIZE = "4000";
 
@@ -94,11 +103,18 @@ class RotatorsIT {
             log(), pattern, offset, fields, Disk.LOCAL, () -> 10 * System.nanoTime());
   }
 
+  private static String line(int number) {
+    return "%099d".formatted(number);
+  }
+
+  private void writeLine(Application application) throws Exception {
+    written.add(line(written.size() + 1));
+    application.log(line(written.size()));
+  }
+
   private void write(Application application, int files) throws Exception {
     for (int count = 0; count < files * LINES_PER_FILE; count++) {
-      String line = "%099d".formatted(written.size() + 1);
-      written.add(line);
-      application.log(line);
+      writeLine(application);
       if (source != null && count % 10 == 0) {
         readOnce(Duration.ZERO);
       }
@@ -145,6 +161,12 @@ class RotatorsIT {
   @Test
   void logback() throws Exception {
     Row row = Row.of("Logback and Spring Boot");
+    try (Application application = logback(row)) {
+      follow(application, row);
+    }
+  }
+
+  private Application logback(Row row) {
     ContextBase context = new ContextBase();
     RollingFileAppender<String> appender = new RollingFileAppender<>();
     appender.setContext(context);
@@ -160,12 +182,18 @@ class RotatorsIT {
     policy.start();
     appender.setRollingPolicy(policy);
     appender.start();
-    try {
-      follow(appender::doAppend, row);
-    } finally {
-      appender.stop();
-      context.stop();
-    }
+    return new Application() {
+      @Override
+      public void log(String line) {
+        appender.doAppend(line);
+      }
+
+      @Override
+      public void close() {
+        appender.stop();
+        context.stop();
+      }
+    };
   }
 
   @ParameterizedTest
@@ -199,7 +227,7 @@ class RotatorsIT {
     Files.delete(log());
     // A fixed date keeps midnight from dividing the files.
     try (Application application = log4j("app-2020-01-02-%i.log.gz", "")) {
-      for (int file = 0; file < FileSeries.LOG4J_MAX + 4; file++) {
+      for (int file = 0; file < 11; file++) {
         write(application, 1);
         separateModificationTimes();
       }
@@ -224,6 +252,93 @@ class RotatorsIT {
       TimeUnit.MILLISECONDS.sleep(20);
     } while (isCompressing && System.nanoTime() - deadline < 0);
     assertThat(isCompressing).isFalse();
+  }
+
+  /** No row of the manual has these names, whose counters go the other way than logrotate's. */
+  @Test
+  void log4jWithTheCounterLast() throws Exception {
+    try (Application application = log4j("app.log.%i.gz", "")) {
+      write(application, 1);
+      Row row = new Row("", "app.log*", "");
+      start(row);
+      for (int round = 0; round < 4; round++) {
+        readAll();
+        source.close();
+        write(application, 3);
+        start(row);
+      }
+      readAll();
+    }
+  }
+
+  /**
+   * Each program rotates as fast as it can while the source reads on another thread, until it is a
+   * few files ahead. So the source meets compressions at all their stages.
+   */
+  @Tag("slow")
+  @ParameterizedTest
+  @ValueSource(strings = {"Log4j 2", "Logback and Spring Boot", "logrotate"})
+  void thousandsOfRotationsBesideARunningSource(String rotator, @TempDir Path etc)
+      throws Exception {
+    Row row = Row.of(rotator);
+    AtomicInteger copied = new AtomicInteger();
+    int lines = (ROTATIONS + 1) * (LINES_PER_FILE + 1);
+    start(row);
+    try (Application application =
+        switch (rotator) {
+          case "Log4j 2" -> log4j(row.names(), row.setting());
+          case "logrotate" ->
+              logrotate(etc, log() + " {\nrotate 20\ncreate\ncompress\n}", Duration.ZERO);
+          default -> logback(row);
+        }) {
+      FutureTask<Void> reading = new FutureTask<>(() -> verifyLines(lines, copied), null);
+      new Thread(reading).start();
+      Random random = new Random(1);
+      while (written.size() < lines && !reading.isDone()) {
+        for (int count = random.nextInt(3 * LINES_PER_FILE); count >= 0; count--) {
+          writeLine(application);
+        }
+        while (copied.get() < written.size() - 2 * LINES_PER_FILE && !reading.isDone()) {
+          TimeUnit.MILLISECONDS.sleep(1);
+        }
+        deleteOldArchives();
+      }
+      reading.get();
+    }
+  }
+
+  /** Keeps the directory small, as the retention of the Java libraries would. */
+  private void deleteOldArchives() throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      List<Path> archives =
+          files
+              .filter(file -> file.getFileName().toString().matches(".*\\d{4}-.*\\.gz"))
+              .sorted(Comparator.comparing(RotatorsIT::numbersOf))
+              .toList();
+      for (Path old : archives.subList(0, Math.max(0, archives.size() - 20))) {
+        Files.delete(old);
+      }
+    }
+  }
+
+  private static String numbersOf(Path file) {
+    return Pattern.compile("\\d+")
+        .matcher(file.getFileName().toString())
+        .replaceAll(number -> "%09d".formatted(Long.parseLong(number.group())));
+  }
+
+  private void verifyLines(int lines, AtomicInteger copied) {
+    try {
+      while (copied.get() < lines) {
+        Frame frame = source.read(2_000, TIMEOUT);
+        assertThat(frame).as("the line after %d", copied.get()).isNotNull();
+        for (Entry entry : frame.entries()) {
+          assertThat(new String(entry.payload(), UTF_8)).isEqualTo(line(copied.incrementAndGet()));
+        }
+      }
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
   }
 
   private Application log4j(String names, String setting) throws IOException {
@@ -261,28 +376,28 @@ class RotatorsIT {
   @Tag("slow")
   @ParameterizedTest
   @ValueSource(strings = {"weekly\nrotate 4\ncreate\ndateext\ndateformat -%Y%m%d-%s", ""})
-  void logrotate(String mainFile) throws Exception {
+  void logrotate(String mainFile, @TempDir Path etc) throws Exception {
     Row row = Row.of("logrotate");
     String example = Files.readString(CHECKOUT.resolve("examples/logrotate/orders"));
     assertThat(example).contains(row.setting());
-    Path rules = Files.createDirectory(directory.resolve("etc")).resolve("logrotate.conf");
-    Files.writeString(
-        rules, mainFile + "\n" + example.replace("/tmp/picsou/a-?.txt", log().toString()));
-    Files.setPosixFilePermissions(rules, PosixFilePermissions.fromString("rw-r--r--"));
-    String program = InstalledProgram.find("logrotate", "logrotate").toString();
-    List<String> command =
-        List.of(program, "--force", "--state", rules + ".state", rules.toString());
+    String rules = mainFile + "\n" + example.replace("/tmp/picsou/a-?.txt", log().toString());
 
-    follow(
-        line -> {
-          if (written.size() % LINES_PER_FILE == 0) {
-            TimeUnit.SECONDS.sleep(mainFile.isEmpty() ? 0 : 1);
-            Process process = new ProcessBuilder(command).inheritIO().start();
-            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-            assertThat(process.exitValue()).isZero();
-          }
-          Files.writeString(log(), line + "\n", CREATE, APPEND);
-        },
-        row);
+    follow(logrotate(etc, rules, Duration.ofSeconds(mainFile.isEmpty() ? 0 : 1)), row);
+  }
+
+  private Application logrotate(Path etc, String rules, Duration pause) throws IOException {
+    Path file = Files.writeString(etc.resolve("logrotate.conf"), rules);
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
+    String program = InstalledProgram.find("logrotate", "logrotate").toString();
+    List<String> command = List.of(program, "--force", "--state", file + ".state", file.toString());
+    return line -> {
+      if (written.size() % LINES_PER_FILE == 0) {
+        TimeUnit.MILLISECONDS.sleep(pause.toMillis());
+        Process process = new ProcessBuilder(command).inheritIO().start();
+        assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(process.exitValue()).isZero();
+      }
+      Files.writeString(log(), line + "\n", CREATE, APPEND);
+    };
   }
 }

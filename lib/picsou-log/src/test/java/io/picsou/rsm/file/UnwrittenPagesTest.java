@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
+import io.picsou.rsm.internal.FileBytes;
 import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;

@@ -1,10 +1,10 @@
-package io.picsou.rsm.file;
+package io.picsou.rsm.internal;
 
 import io.picsou.core.entry.Frame;
-import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.util.function.Function;
 import java.util.zip.CRC32;
 
 /**
@@ -14,8 +14,17 @@ import java.util.zip.CRC32;
  *
  * <p>The value is stored in offsets, so its definition must never change. Not thread-safe.
  */
-final class FileChecksum {
-  static final int WINDOW_BYTES = 16 << 10;
+public final class FileChecksum {
+  /** The format of a file, as far as it matters to a checksum. */
+  public interface Layout {
+    /** Returns the size of the file header. */
+    int headerBytes();
+  }
+
+  /** A text file has no header. */
+  public static final Layout TEXT = () -> 0;
+
+  public static final int WINDOW_BYTES = 16 << 10;
 
   private static final long MASK = (1L << 52) - 1;
 
@@ -31,12 +40,14 @@ final class FileChecksum {
     this.headerBytes = headerBytes;
   }
 
-  static FileChecksum empty(FileFormat format) {
+  /** Returns the checksum at the start of a file. */
+  public static FileChecksum empty(Layout format) {
     return new FileChecksum(format.headerBytes());
   }
 
   /** Reads the checksum of a file up to a position. */
-  static FileChecksum read(FileChannel file, FileFormat format, long position) throws IOException {
+  public static FileChecksum read(FileChannel file, Layout format, long position)
+      throws IOException {
     FileChecksum checksum = new FileChecksum(format.headerBytes());
     long end = Math.max(0, position - checksum.headerBytes);
     checksum.addUpTo(file, Math.min(end, WINDOW_BYTES));
@@ -46,7 +57,7 @@ final class FileChecksum {
   }
 
   /** Returns whether a file has the bytes from which an offset's checksum was computed. */
-  static boolean matches(FileChannel file, FileFormat format, FileOffset offset)
+  public static boolean matches(FileChannel file, Layout format, FileOffset offset)
       throws IOException {
     return read(file, format, offset.position()).offset(offset.sequence()).equals(offset);
   }
@@ -55,16 +66,16 @@ final class FileChecksum {
    * Returns whether a text file that begins with these bytes can match an offset. The highest bits
    * of the checksum depend only on the first window.
    */
-  static boolean mayMatch(byte[] firstWindow, FileOffset offset) {
+  public static boolean mayMatch(byte[] firstWindow, FileOffset offset) {
     int length = (int) Math.min(WINDOW_BYTES, offset.position());
-    FileChecksum checksum = empty(FileFormat.LINES);
+    FileChecksum checksum = empty(TEXT);
     checksum.add(ByteBuffer.wrap(firstWindow, 0, Math.min(length, firstWindow.length)));
     long differing = checksum.offset(offset.sequence()).checksum() ^ offset.checksum();
     return firstWindow.length >= length && differing >>> Integer.SIZE == 0;
   }
 
   /** Returns the offset for the same bytes if their last entry has another sequence number. */
-  static FileOffset renumber(FileOffset offset, long sequence) {
+  public static FileOffset renumber(FileOffset offset, long sequence) {
     return offset.hasChecksum()
         ? new FileOffset(
             sequence, offset.position(), (offset.checksum() ^ offset.sequence() ^ sequence) & MASK)
@@ -75,13 +86,14 @@ final class FileChecksum {
    * Consumes the entries of a frame up to a sequence number.
    *
    * @param entries the next entries of the file, or null
+   * @param stored returns the bytes that the file holds for some entries
    * @return those that are left, or null
    */
-  Frame addUpTo(long sequence, Frame entries, FileFormat format) {
+  public Frame addUpTo(long sequence, Frame entries, Function<Frame, ByteBuffer> stored) {
     if (entries == null || sequence < entries.first()) {
       return entries;
     }
-    add(format.stored(entries.slice(entries.first(), sequence)));
+    add(stored.apply(entries.slice(entries.first(), sequence)));
     return sequence == entries.last() ? null : entries.slice(sequence + 1, entries.last());
   }
 
@@ -92,7 +104,7 @@ final class FileChecksum {
   }
 
   /** Consumes the next bytes of the file. */
-  void add(ByteBuffer bytes) {
+  public void add(ByteBuffer bytes) {
     int end = bytes.limit();
     for (int at = bytes.position(), count; at < end; at += count) {
       count = (int) Math.min(end - at, WINDOW_BYTES - length % WINDOW_BYTES);
@@ -112,17 +124,18 @@ final class FileChecksum {
     }
   }
 
-  long position() {
+  /** Returns the file position after the consumed bytes. */
+  public long position() {
     return headerBytes + length;
   }
 
   /** Returns the sequence number with which these bytes give the checksum of an offset. */
-  long sequenceOf(FileOffset stored) {
+  public long sequenceOf(FileOffset stored) {
     return stored.checksum() ^ offset(0).checksum();
   }
 
   /** Returns the offset here. Its checksum has 52 bits, so that JSON tools do not round it. */
-  FileOffset offset(long sequence) {
+  public FileOffset offset(long sequence) {
     long checksum = (firstWindow.getValue() << 20) ^ lastTwoWindows.getValue() ^ sequence;
     return new FileOffset(sequence, position(), checksum & MASK);
   }

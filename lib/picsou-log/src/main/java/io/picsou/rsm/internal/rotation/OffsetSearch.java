@@ -1,16 +1,16 @@
-package io.picsou.rsm.file;
+package io.picsou.rsm.internal.rotation;
 
-import io.picsou.rsm.file.FileContents.Content;
-import io.picsou.rsm.file.Predecessor.Match;
 import io.picsou.rsm.internal.FileOffset;
+import io.picsou.rsm.internal.rotation.Predecessor.Match;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
 import java.util.EnumMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
-import java.util.function.Predicate;
+import java.util.Set;
 
 /**
  * Finds the file of an offset, whatever its name is now. The file must have the offset's bytes.
@@ -18,50 +18,45 @@ import java.util.function.Predicate;
  * the only one that begins so. An inode decides only where the content cannot.
  */
 final class OffsetSearch {
-  /** A shorter beginning may be common to some files, even if it is not common to all. */
-  private static final int DISTINCT_BYTES = 256;
-
   private final RotationOrder order;
-  private final FileContents contents;
   private final FileOffset offset;
-  private final RotationMarks marks;
+  private final RotationFields fields;
 
   /** The indexes of the files that have the offset's bytes. */
   private final List<Integer> matching = new ArrayList<>();
 
-  private AccessDeniedException denied;
-
+  /**
+   * @param candidates the result of {@link #findCandidates}
+   */
   OffsetSearch(
-      RotationOrder order,
-      FileContents contents,
-      FileOffset offset,
-      RotationMarks marks,
-      Predicate<ListedFile> isCandidate)
-      throws IOException {
+      RotationOrder order, Set<ListedFile> candidates, FileOffset offset, RotationFields fields) {
     this.order = order;
-    this.contents = contents;
     this.offset = offset;
-    this.marks = marks;
-    for (int index = 0; index < order.size(); index++) {
-      if (isCandidate.test(order.get(index)) && hasOffset(order.get(index))) {
-        matching.add(index);
-      }
-    }
-    if (matching.isEmpty() && denied != null) {
-      throw denied;
-    }
-    if (matching.stream().anyMatch(index -> !order.isExtra(index, null))) {
-      matching.removeIf(index -> order.isExtra(index, null) && !hasInode(index));
+    this.fields = fields;
+    candidates.stream().map(order::indexOf).sorted().forEach(matching::add);
+    if (matching.stream().anyMatch(index -> !order.isExtra(index))) {
+      matching.removeIf(index -> order.isExtra(index) && !hasInode(index));
     }
   }
 
-  private boolean hasOffset(ListedFile file) throws IOException {
-    try (Content content = contents.open(file)) {
-      return content.has(offset);
-    } catch (AccessDeniedException e) {
-      denied = e;
-      return false;
+  /** Returns those of some files that have the bytes of an offset. */
+  static Set<ListedFile> findCandidates(Listing listing, List<ListedFile> files, FileOffset offset)
+      throws IOException {
+    Set<ListedFile> candidates = new HashSet<>();
+    List<AccessDeniedException> denied = new ArrayList<>();
+    for (ListedFile file : files) {
+      try (FileView view = listing.open(file)) {
+        if (view.has(offset)) {
+          candidates.add(file);
+        }
+      } catch (AccessDeniedException e) {
+        denied.add(e);
+      }
     }
+    if (candidates.isEmpty() && !denied.isEmpty()) {
+      throw denied.get(denied.size() - 1);
+    }
+    return candidates;
   }
 
   /** Returns the files that have the offset's bytes, the oldest first. */
@@ -75,7 +70,8 @@ final class OffsetSearch {
     List<Integer> backups = new ArrayList<>();
     for (int index : matching) {
       if (original.orElse(index) != index
-          && new Backups(contents).mayBeBackup(order.get(index), order.get(original.getAsInt()))) {
+          && new Backups(order.listing)
+              .mayBeBackup(order.get(index), order.get(original.getAsInt()))) {
         backups.add(index);
       }
     }
@@ -95,7 +91,7 @@ final class OffsetSearch {
       byMatch.put(match, new ArrayList<>());
     }
     for (int index : matching) {
-      byMatch.get(order.matchPredecessor(index, marks.previous())).add(index);
+      byMatch.get(order.matchPredecessor(index)).add(index);
     }
     List<Integer> same = byMatch.get(Match.SAME);
     List<Integer> alike = byMatch.get(Match.ALIKE);
@@ -105,7 +101,7 @@ final class OffsetSearch {
     if (alike.size() == 1 && isConfirmedByContent(alike.get(0))) {
       return OptionalInt.of(alike.get(0));
     }
-    if (!marks.previous().isComplete() && !alike.isEmpty()) {
+    if (!fields.previous().isComplete() && !alike.isEmpty()) {
       // A compressed candidate may be the file, whose inode a later one has got.
       return withInode(
           alike.stream().takeWhile(index -> !order.get(index).isCompressed()).toList());
@@ -119,20 +115,23 @@ final class OffsetSearch {
     }
     // A rotator that has deleted the predecessor may have deleted the file too, and a later file
     // may have got its inode.
-    if (marks.previous().isComplete() && order.predecessor(unknown.get(0)).isEmpty()) {
+    if (fields.previous().isComplete() && order.predecessor(unknown.get(0)).isEmpty()) {
       unknown.remove(0);
     }
     return withInode(unknown);
   }
 
   /**
-   * Returns whether a predecessor with the recorded content is the recorded one. Only a compression
-   * explains another time, and the file of any quiet day looks like one with only the header.
+   * Returns whether a predecessor with the recorded content is the recorded one. A short one needs
+   * a compression to explain another time, and the file of any quiet day looks like one with only
+   * the header.
    */
   private boolean isConfirmedByContent(int index) throws IOException {
-    return !marks.previous().isComplete()
-        || (order.get(order.predecessor(index).orElseThrow()).isCompressed()
-            && !order.beginsWith(index, marks.previous()));
+    boolean mayHaveOtherTime =
+        fields.previous().size() >= FileView.DISTINCT_BYTES
+            || order.get(order.predecessor(index).orElseThrow()).isCompressed();
+    return !fields.previous().isComplete()
+        || (mayHaveOtherTime && !order.beginsWithPredecessor(index));
   }
 
   private OptionalInt withInode(List<Integer> indexes) {
@@ -141,31 +140,23 @@ final class OffsetSearch {
 
   /** A compressed file has a new inode, so an equal one has only been reused. */
   private boolean hasInode(int index) {
-    return order.get(index).inode() == marks.inode() && !order.get(index).isCompressed();
-  }
-
-  private boolean hasContent(ListedFile file) throws IOException {
-    try {
-      return !contents.isEmpty(file);
-    } catch (AccessDeniedException e) {
-      return false;
-    }
+    return order.get(index).inode() == fields.inode() && !order.get(index).isCompressed();
   }
 
   /** Returns whether the only file with the offset's bytes is more than one that begins alike. */
   private boolean isDistinct(int index, boolean mayFollowPredecessor) throws IOException {
-    boolean isLong = offset.position() >= DISTINCT_BYTES;
+    boolean isLong = offset.position() >= FileView.DISTINCT_BYTES;
     boolean hasOtherInode =
-        marks.inode() > 0 && !hasInode(index) && !order.get(index).isCompressed();
+        fields.inode() > 0 && !hasInode(index) && !order.get(index).isCompressed();
     if (!isLong && (hasOtherInode || !mayFollowPredecessor)) {
       return false;
     }
     // Only a common header would be in every file.
-    for (int other = 0; other < order.size(); other++) {
-      if (other != index && !order.isExtra(other, null) && hasContent(order.get(other))) {
+    for (int other = 0; other <= order.last(); other++) {
+      if (other != index && !order.isExtra(other) && !order.listing.isEmpty(order.get(other))) {
         return true;
       }
     }
-    return !hasOtherInode || offset.sequence() != marks.first();
+    return !hasOtherInode || offset.sequence() != fields.first();
   }
 }

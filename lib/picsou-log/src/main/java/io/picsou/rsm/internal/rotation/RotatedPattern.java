@@ -1,4 +1,4 @@
-package io.picsou.rsm.internal;
+package io.picsou.rsm.internal.rotation;
 
 import java.nio.file.Files;
 import java.nio.file.Path;

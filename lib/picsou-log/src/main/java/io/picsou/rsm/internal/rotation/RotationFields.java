@@ -1,4 +1,4 @@
-package io.picsou.rsm.file;
+package io.picsou.rsm.internal.rotation;
 
 import io.picsou.core.vouch.LogFingerprint;
 import java.util.Map;
@@ -12,7 +12,20 @@ import java.util.Objects;
  * @param inode a hint at which of several files it is, or 0 if it is unknown
  * @param fingerprint that of the log, whose first file may have been deleted
  */
-record RotationMarks(long first, long inode, Predecessor previous, LogFingerprint fingerprint) {
+public record RotationFields(
+    long first, long inode, Predecessor previous, LogFingerprint fingerprint) {
+  /** The field in which an operator names the file of the next line. No source writes it. */
+  public static final String FILE = "file";
+
+  /** The field for the number of that line in its file. */
+  public static final String LINE = "line";
+
+  /**
+   * The field for the line that ends at the offset's position, if reading resumes after an earlier
+   * line of the same file. No source writes it.
+   */
+  public static final String POSITION_SEQUENCE = "position_seq";
+
   static final String FIRST = "first";
   private static final String INODE = "inode";
   private static final String PREVIOUS_ID = "previous_inode";
@@ -20,8 +33,8 @@ record RotationMarks(long first, long inode, Predecessor previous, LogFingerprin
   private static final String FINGERPRINT = "fingerprint";
 
   /** Reads the fields of an offset, all of which are optional. */
-  static RotationMarks of(Map<String, ?> offset) {
-    return new RotationMarks(
+  public static RotationFields of(Map<String, ?> offset) {
+    return new RotationFields(
         number(offset, FIRST, 1),
         number(offset, INODE, 0),
         new Predecessor(number(offset, PREVIOUS_SIZE, 0), number(offset, PREVIOUS_ID, 0)),
@@ -33,21 +46,18 @@ record RotationMarks(long first, long inode, Predecessor previous, LogFingerprin
     return offset.get(field) instanceof Number number ? number.longValue() : absent;
   }
 
-  RotationMarks with(LogFingerprint grown) {
-    return new RotationMarks(first, inode, previous, fingerprint.merge(grown));
+  /** Returns the fields with the longer of the two fingerprints. */
+  public RotationFields with(LogFingerprint grown) {
+    return new RotationFields(first, inode, previous, fingerprint.merge(grown));
   }
 
-  Map<String, Object> fields() {
-    return Map.of(
-        FIRST,
-        first,
-        INODE,
-        inode,
-        PREVIOUS_ID,
-        previous.id(),
-        PREVIOUS_SIZE,
-        previous.size(),
-        FINGERPRINT,
-        fingerprint.toString());
+  /** Returns the fields as an offset stores them. */
+  public Map<String, Object> toMap() {
+    return Map.ofEntries(
+        Map.entry(FIRST, first),
+        Map.entry(INODE, inode),
+        Map.entry(PREVIOUS_ID, previous.id()),
+        Map.entry(PREVIOUS_SIZE, previous.size()),
+        Map.entry(FINGERPRINT, fingerprint.toString()));
   }
 }

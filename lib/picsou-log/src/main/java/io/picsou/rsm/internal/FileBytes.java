@@ -1,21 +1,21 @@
-package io.picsou.rsm.file;
+package io.picsou.rsm.internal;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 
 /** Positioned reads and writes in pieces of bounded size. */
-final class FileBytes {
+public final class FileBytes {
   /**
    * The maximum bytes that one call transfers to or from a heap buffer. The JDK caches a direct
    * buffer of that size for each calling thread.
    */
-  static final int PIECE_BYTES = 256 << 10;
+  public static final int PIECE_BYTES = 256 << 10;
 
   private FileBytes() {}
 
   /** Fills the buffer from a file position on, up to its limit or the end of the file. */
-  static void read(FileChannel channel, ByteBuffer into, long from) throws IOException {
+  public static void read(FileChannel channel, ByteBuffer into, long from) throws IOException {
     int end = into.limit();
     long at = from;
     while (into.position() < end) {
@@ -30,7 +30,7 @@ final class FileBytes {
   }
 
   /** Writes what remains in the buffer, all of it, from a file position on. */
-  static void write(FileChannel channel, ByteBuffer from, long to) throws IOException {
+  public static void write(FileChannel channel, ByteBuffer from, long to) throws IOException {
     int end = from.limit();
     long at = to;
     while (from.position() < end) {

@@ -1,22 +1,33 @@
-package io.picsou.rsm.file;
+package io.picsou.rsm.internal.rotation;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /**
  * A file of a rotated log, as it was when its directory was listed.
  *
+ * @param key its device and inode, which another file can get once it is deleted and closed
  * @param modified when it was last written, or compressed by a program that does not keep that time
  * @param changed when it was last written or renamed, or its attributes were changed
- * @param name its rotated name, or null if it only has the name of the current file
  */
-record ListedFile(
-    Path path, long inode, long size, FileTime modified, FileTime changed, RotatedName name) {
+public record ListedFile(
+    Path path,
+    Object key,
+    long device,
+    long inode,
+    long size,
+    FileTime modified,
+    FileTime changed,
+    RotatedName name) {
+  private static final String ATTRIBUTES =
+      "unix:fileKey,dev,ino,size,lastModifiedTime,ctime,isRegularFile";
+
   /** Offsets store inodes, and JSON tools round numbers with more bits. */
   private static final long INODE_MASK = (1L << 52) - 1;
 
@@ -24,7 +35,7 @@ record ListedFile(
   static Optional<ListedFile> at(Path path, RotatedName name) throws IOException {
     Map<String, Object> found;
     try {
-      found = Files.readAttributes(path, "unix:ino,size,lastModifiedTime,ctime,isRegularFile");
+      found = Files.readAttributes(path, ATTRIBUTES);
     } catch (NoSuchFileException e) {
       return Optional.empty();
     }
@@ -34,6 +45,8 @@ record ListedFile(
     return Optional.of(
         new ListedFile(
             path,
+            found.get("fileKey"),
+            (Long) found.get("dev"),
             (Long) found.get("ino") & INODE_MASK,
             (Long) found.get("size"),
             (FileTime) found.get("lastModifiedTime"),
@@ -43,20 +56,24 @@ record ListedFile(
 
   /** Returns the present state, or nothing if the path has stopped naming this inode. */
   Optional<ListedFile> refresh() throws IOException {
-    return at(path, name).filter(now -> now.inode == inode);
+    return at(path, name).filter(this::hasKeyOf);
   }
 
-  /** Returns whether the path still names this file, and nothing was written to it. */
-  boolean isUnchanged() throws IOException {
-    return refresh().filter(now -> now.size == size && now.modified.equals(modified)).isPresent();
+  boolean hasKeyOf(ListedFile other) {
+    return key.equals(other.key);
   }
 
-  ListedFile named(RotatedName other) {
-    return new ListedFile(path, inode, size, modified, changed, other);
+  /** Returns a value that survives a renaming, but no write. */
+  Object version() {
+    return List.of(key, size, modified);
+  }
+
+  ListedFile with(RotatedName otherName, long otherSize) {
+    return new ListedFile(path, key, device, inode, otherSize, modified, changed, otherName);
   }
 
   boolean isRotated() {
-    return name != null;
+    return !name.digits().isEmpty();
   }
 
   boolean isCompressed() {
@@ -74,6 +91,10 @@ record ListedFile(
    */
   boolean wasWrittenAfter(ListedFile other) {
     return isNewerThan(other) && (!isCompressed() || other.isCompressed());
+  }
+
+  long millisAfter(ListedFile other) {
+    return modified.toMillis() - other.modified.toMillis();
   }
 
   @Override

@@ -1,35 +1,37 @@
-package io.picsou.rsm.file;
+package io.picsou.rsm.internal.rotation;
 
-import io.picsou.rsm.file.FileContents.Content;
-import io.picsou.rsm.file.FileContents.Encoding;
+import io.picsou.rsm.internal.FileChecksum;
+import io.picsou.rsm.internal.rotation.FileView.Encoding;
 import java.io.IOException;
+import java.nio.file.AccessDeniedException;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Recognizes a file that exists both compressed and uncompressed, as it does during a compression
  * and after an interrupted one. Similar names are not enough, because a rotator gives the name of a
  * decompressed file to a later one.
  */
-final class FileForms {
+final class CompressedTwins {
   private final List<ListedFile> listed;
-  private final FileContents contents;
-  private final Map<String, ListedFile> compressedByStem = new HashMap<>();
+  private final Listing listing;
+  private final Map<String, List<ListedFile>> compressedByStem;
 
-  FileForms(List<ListedFile> listed, FileContents contents) {
-    this.listed = listed.stream().filter(ListedFile::isRotated).toList();
-    this.contents = contents;
-    listed.stream()
-        .filter(ListedFile::isCompressed)
-        .forEach(file -> compressedByStem.put(file.name().stem(), file));
+  CompressedTwins(List<ListedFile> listed, Listing listing) {
+    this.listed = listed;
+    this.listing = listing;
+    this.compressedByStem =
+        listed.stream()
+            .filter(ListedFile::isCompressed)
+            .collect(Collectors.groupingBy(file -> file.name().stem()));
   }
 
-  /** Returns the rotated files, and of one that is both compressed and not, the complete form. */
+  /** Returns the files, and of one that is both compressed and not, the complete form. */
   List<ListedFile> oneOfEach() throws IOException {
     Set<ListedFile> incomplete = new HashSet<>();
     List<ListedFile> kept = new ArrayList<>();
@@ -39,7 +41,7 @@ final class FileForms {
         if (twin.isEmpty()) {
           kept.add(file);
         } else if (!isCompleteFormOf(file, twin.get())) {
-          kept.add(file.named(twin.get().name()));
+          kept.add(file.with(twin.get().name(), file.size()));
           incomplete.add(twin.get());
         }
       }
@@ -52,9 +54,10 @@ final class FileForms {
     String stem = plain.name().stem();
     // Nothing separates the future name from the digits that Logback appends to it.
     for (int end = plain.name().isTemporary() ? 1 : stem.length(); end <= stem.length(); end++) {
-      ListedFile twin = compressedByStem.get(stem.substring(0, end));
-      if (twin != null && areFormsOfOneFile(plain, twin)) {
-        return Optional.of(twin);
+      for (ListedFile twin : compressedByStem.getOrDefault(stem.substring(0, end), List.of())) {
+        if (areFormsOfOneFile(plain, twin)) {
+          return Optional.of(twin);
+        }
       }
     }
     return Optional.empty();
@@ -62,22 +65,27 @@ final class FileForms {
 
   /** The form that was written later may be a prefix of the other one. */
   private boolean areFormsOfOneFile(ListedFile plain, ListedFile compressed) throws IOException {
-    try (Content twin = contents.open(compressed)) {
+    try (FileView twin = listing.open(compressed)) {
       if (twin.encoding() == Encoding.OPAQUE) {
         return !plain.isNewerThan(compressed);
       }
-      byte[] head = contents.head(plain);
+      byte[] head = listing.head(plain);
       byte[] twinHead = twin.head();
       if (twinHead.length < head.length) {
-        return FileContents.startsWith(head, twinHead) && twin.end().isEmpty();
+        boolean hasGrown =
+            plain.isNewerThan(compressed) && twinHead.length >= FileView.DISTINCT_BYTES;
+        return FileView.startsWith(head, twinHead) && (hasGrown || twin.end().isEmpty());
       }
-      if (!FileContents.startsWith(twinHead, head)) {
+      if (!FileView.startsWith(twinHead, head)) {
         return false;
       }
       if (twinHead.length > head.length) {
         return plain.isNewerThan(compressed);
       }
       return !mayHaveTakenName(compressed, plain) || twin.end().isEmpty();
+    } catch (AccessDeniedException e) {
+      // gzip lets only its own user read a file until it is complete.
+      return !plain.isNewerThan(compressed);
     }
   }
 
@@ -101,10 +109,13 @@ final class FileForms {
 
   /** A large file is decompressed for this only if the other form may be the incomplete one. */
   private boolean isCompleteFormOf(ListedFile plain, ListedFile compressed) throws IOException {
-    try (Content twin = contents.open(compressed)) {
-      return twin.encoding() == Encoding.GZIP
-          && (plain.size() < FileChecksum.WINDOW_BYTES || plain.isNewerThan(compressed))
-          && twin.end().filter(end -> end.position() >= plain.size()).isPresent();
+    if (plain.size() >= FileChecksum.WINDOW_BYTES && !plain.isNewerThan(compressed)) {
+      return false;
+    }
+    try (FileView twin = listing.open(compressed)) {
+      return twin.isGzip() && twin.end().filter(end -> end.position() >= plain.size()).isPresent();
+    } catch (AccessDeniedException e) {
+      return false;
     }
   }
 }

@@ -1,23 +1,18 @@
-package io.picsou.rsm.file;
+package io.picsou.rsm.internal.rotation;
 
+import java.io.IOException;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/**
- * The rotated files of one naming scheme, in the order of their names. Programs disagree on whether
- * a higher counter is older, and on the order of day and month, so the modification times select
- * one of those readings. Immutable.
- */
-final class FileSeries {
-  /** How much longer the compression of a file may take than that of the next one. */
-  static final Duration COMPRESSION_OVERLAP = Duration.ofMinutes(1);
-
+/** The rotated files whose names differ only in their numbers, in the order of those. Immutable. */
+final class NamingScheme {
   /** The number of files that Log4j 2 keeps of each period by default. */
   static final int LOG4J_MAX = 7;
 
@@ -27,42 +22,25 @@ final class FileSeries {
   /** A date with a day has this many digits. */
   private static final int DATE_DIGITS = 8;
 
-  /**
-   * One way to read the names.
-   *
-   * @param date the indexes of the first numbers, the most significant first
-   * @param countsDown whether a higher last number is older
-   */
-  private record Reading(List<Integer> date, boolean countsDown) implements Comparator<ListedFile> {
-    @Override
-    public int compare(ListedFile one, ListedFile other) {
-      List<BigInteger> ours = one.name().numbers();
-      List<BigInteger> theirs = other.name().numbers();
-      for (int rank = 0; rank < ours.size(); rank++) {
-        int at = rank < date.size() ? date.get(rank) : rank;
-        int order = ours.get(at).compareTo(theirs.get(at));
-        if (order != 0) {
-          return countsDown && rank == ours.size() - 1 ? -order : order;
-        }
-      }
-      return 0;
-    }
-  }
+  /** A time in the night, whose hour repeats when daylight saving time ends. */
+  private static final Pattern REPEATABLE_TIME = Pattern.compile("([0-9]{8}0[0-3])[0-9]{2,}");
 
   private final List<ListedFile> members;
   private final List<ListedFile> displaced = new ArrayList<>();
-  private final Map<ListedFile, ListedFile> contradictions = new HashMap<>();
-  private final Reading reading;
-  private final boolean isUsualReading;
+  private final NameOrder.Basis basis;
+  private final boolean countsDown;
   private final boolean hasCounters;
+
+  /** Whether the application writes to a file that is renamed later. */
   private final boolean hasCurrent;
+
   private final long lowestCounter;
 
-  /**
-   * @param hasCurrent whether the application writes to a file that is renamed later
-   */
-  FileSeries(List<ListedFile> files, boolean hasCurrent) {
-    this.hasCurrent = hasCurrent;
+  /** Whether the numbers may wrap around, as a day of the month or a process ID does. */
+  private final boolean mayWrap;
+
+  NamingScheme(List<ListedFile> files, Listing listing, RecordedOrder recorded) throws IOException {
+    hasCurrent = listing.unrotated().isPresent();
     RotatedName sample = files.get(0).name();
     // Hours and minutes are padded to two digits.
     boolean isCounted =
@@ -71,46 +49,19 @@ final class FileSeries {
     int dateDigits = String.join("", sample.digits()).length() - sample.lastDigits().length();
     hasCounters = sample.isCounter() || (isCounted && dateDigits >= DATE_DIGITS);
     lowestCounter = files.stream().mapToLong(each -> each.name().lastNumber()).min().orElseThrow();
+    mayWrap = files.stream().map(ListedFile::name).anyMatch(NamingScheme::mayWrap);
     List<ListedFile> distinct = withDistinctNumbers(files);
-    List<Reading> readings = readings(sample, isCounted && lowestCounter > 0);
-    reading =
-        readings.stream()
-            .min(Comparator.comparingLong(each -> inversions(distinct, each)))
-            .orElseThrow();
-    isUsualReading = reading.equals(readings.get(0));
-    distinct.sort(reading);
-    members = reading.countsDown() ? withoutDecompressed(distinct) : distinct;
-    findContradictions();
+    NameOrder.Choice choice = new NameOrder(distinct, listing, recorded).choose(isCounted);
+    basis = choice.basis();
+    countsDown = choice.reading().countsDown();
+    distinct.sort(choice.reading());
+    members = countsDown ? withoutDecompressed(distinct) : distinct;
   }
 
-  /** Returns the usual reading first. Only Log4j 2 counts down after a date, and never from 0. */
-  private static List<Reading> readings(RotatedName sample, boolean mayCountDown) {
-    if (sample.isCounter()) {
-      return List.of(new Reading(List.of(), true), new Reading(List.of(), false));
-    }
-    List<String> digits = sample.digits();
-    boolean hasYearLast =
-        digits.size() >= 3 && digits.get(0).length() <= 2 && digits.get(2).length() == 4;
-    List<List<Integer>> dates =
-        hasYearLast ? List.of(List.of(2, 0, 1), List.of(2, 1, 0)) : List.of(List.of());
-    List<Reading> readings = new ArrayList<>();
-    dates.forEach(date -> readings.add(new Reading(date, false)));
-    if (mayCountDown) {
-      dates.forEach(date -> readings.add(new Reading(date, true)));
-    }
-    return readings;
+  private static boolean mayWrap(RotatedName name) {
+    return name.isCounter() ? !name.lastDigits().matches("0|[1-9][0-9]{0,3}") : !name.hasDate();
   }
 
-  private static long inversions(List<ListedFile> files, Reading reading) {
-    List<ListedFile> sorted = files.stream().filter(f -> f.size() > 0).sorted(reading).toList();
-    long count = 0;
-    for (int at = 1; at < sorted.size(); at++) {
-      count += sorted.get(at - 1).wasWrittenAfter(sorted.get(at)) ? 1 : 0;
-    }
-    return count;
-  }
-
-  /** Of two files with the same numbers, the rotator has written the compressed one. */
   private List<ListedFile> withDistinctNumbers(List<ListedFile> files) {
     Map<List<BigInteger>, ListedFile> byNumbers = new HashMap<>();
     for (ListedFile file : files) {
@@ -118,11 +69,21 @@ final class FileSeries {
           file.name().numbers(),
           file,
           (one, other) -> {
-            displaced.add(other.isCompressed() ? one : other);
-            return other.isCompressed() ? other : one;
+            boolean keepsOne = one.isCompressed() ? !replaces(other, one) : replaces(one, other);
+            displaced.add(keepsOne ? other : one);
+            return keepsOne ? one : other;
           });
     }
     return new ArrayList<>(byNumbers.values());
+  }
+
+  /**
+   * Returns whether the rotator has given the numbers of a compressed file to one in another
+   * format. It renames only that one then. A file that an operator has decompressed can be newer
+   * too, but is not renamed.
+   */
+  private static boolean replaces(ListedFile file, ListedFile compressed) {
+    return file.isNewerThan(compressed) && file.changed().compareTo(compressed.changed()) >= 0;
   }
 
   /**
@@ -147,37 +108,6 @@ final class FileSeries {
     return renumbered;
   }
 
-  private void findContradictions() {
-    ListedFile newestPlain = null;
-    ListedFile newestCompressed = null;
-    for (ListedFile file : members) {
-      if (file.size() == 0) {
-        continue;
-      }
-      if (newestPlain != null && newestPlain.isNewerThan(file)) {
-        contradictions.put(file, newestPlain);
-      }
-      if (file.isCompressed()) {
-        if (newestCompressed != null && isMuchNewer(newestCompressed, file)) {
-          contradictions.put(file, newestCompressed);
-        }
-        newestCompressed = newer(newestCompressed, file);
-      } else {
-        newestPlain = newer(newestPlain, file);
-      }
-    }
-  }
-
-  private static ListedFile newer(ListedFile known, ListedFile file) {
-    return known == null || file.isNewerThan(known) ? file : known;
-  }
-
-  /** Returns whether a late compression does not explain that one file is newer than another. */
-  static boolean isMuchNewer(ListedFile file, ListedFile other) {
-    return file.modified().toMillis() - other.modified().toMillis()
-        > COMPRESSION_OVERLAP.toMillis();
-  }
-
   /** Returns the files whose names give their order, the oldest first. */
   List<ListedFile> members() {
     return members;
@@ -188,17 +118,43 @@ final class FileSeries {
     return displaced;
   }
 
-  boolean isUsualReading() {
-    return isUsualReading;
+  NameOrder.Basis basis() {
+    return basis;
   }
 
-  /** Returns a file whose name is earlier than that of a member, although it is newer. */
-  Optional<ListedFile> findNewerBefore(ListedFile member) {
-    return Optional.ofNullable(contradictions.get(member));
+  /** Returns whether a name can pass from one file to another. */
+  boolean hasCounters() {
+    return hasCounters;
+  }
+
+  /**
+   * Returns a member whose name is on one side of a file, and whose time is on the other. Only
+   * names that may wrap around or repeat an hour need that check.
+   */
+  Optional<ListedFile> findMisplaced(ListedFile file) {
+    int index = members.indexOf(file);
+    for (int at = 0; at < members.size() && file.size() > 0; at++) {
+      ListedFile other = members.get(at);
+      ListedFile earlier = at < index ? other : file;
+      ListedFile later = at < index ? file : other;
+      long tolerance = earlier.isCompressed() ? Listing.COMPRESSION_OVERLAP.toMillis() : 0;
+      if (other.size() > 0
+          && earlier.wasWrittenAfter(later)
+          && earlier.millisAfter(later) > tolerance
+          && (mayWrap || (!hasCounters && isInRepeatableHour(file, other)))) {
+        return Optional.of(other);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static boolean isInRepeatableHour(ListedFile one, ListedFile other) {
+    Matcher time = REPEATABLE_TIME.matcher(String.join("", one.name().digits()));
+    return time.matches() && String.join("", other.name().digits()).startsWith(time.group(1));
   }
 
   /** Returns whether only their counters give the order of two members. */
-  boolean differByCounter(ListedFile one, ListedFile other) {
+  private boolean differByCounter(ListedFile one, ListedFile other) {
     return hasCounters && one.name().period().equals(other.name().period());
   }
 
@@ -211,10 +167,10 @@ final class FileSeries {
     }
     if (next != null && next.period().equals(name.period())) {
       // Ascending numbers of five digits may be times or process IDs.
-      boolean isDense = reading.countsDown() || name.lastDigits().length() < 5;
+      boolean isDense = countsDown || name.lastDigits().length() < 5;
       return isDense ? Math.abs(next.lastNumber() - name.lastNumber()) - 1 : 0;
     }
-    if (reading.countsDown()) {
+    if (countsDown) {
       // One file shows no direction. Log4j 2 counts up, and normally has an extension after that.
       boolean mayCountUp = members.size() == 1 && !name.stem().endsWith(name.lastDigits());
       return mayCountUp ? 0 : Math.max(0, name.lastNumber() - 1);
@@ -234,7 +190,7 @@ final class FileSeries {
    */
   boolean isRenumberedAfter(int index) {
     int last = index + LOG4J_MAX;
-    if (!hasCounters || reading.countsDown() || last >= members.size()) {
+    if (!hasCounters || countsDown || last >= members.size()) {
       return false;
     }
     ListedFile before = members.get(index);

@@ -1,6 +1,6 @@
-package io.picsou.rsm.file;
+package io.picsou.rsm.internal.rotation;
 
-import io.picsou.rsm.file.FileContents.Content;
+import io.picsou.rsm.internal.FileChecksum;
 import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -49,10 +49,10 @@ final class Backups {
     }
   }
 
-  private final FileContents contents;
+  private final Listing listing;
 
-  Backups(FileContents contents) {
-    this.contents = contents;
+  Backups(Listing listing) {
+    this.listing = listing;
   }
 
   /** Returns the indexes of the backups. It reads nothing if all rotated files have one scheme. */
@@ -98,7 +98,7 @@ final class Backups {
   }
 
   private Sample sample(int index, ListedFile file) throws IOException {
-    try (Content content = contents.open(file)) {
+    try (FileView content = listing.open(file)) {
       byte[] head = content.head();
       int lines = 0;
       for (byte each : head) {
@@ -135,8 +135,8 @@ final class Backups {
   }
 
   private boolean isPrefix(ListedFile file, ListedFile of) throws IOException {
-    try (Content prefix = contents.open(file);
-        Content whole = contents.open(of)) {
+    try (FileView prefix = listing.open(file);
+        FileView whole = listing.open(of)) {
       Optional<FileOffset> end = prefix.end();
       return end.isPresent() && whole.has(end.get());
     }

@@ -1,20 +1,22 @@
 package io.picsou.rsm.file;
 
 import io.picsou.core.entry.Frame;
-import io.picsou.rsm.file.FileContents.Content;
+import io.picsou.rsm.internal.FileBytes;
+import io.picsou.rsm.internal.FileChecksum;
 import io.picsou.rsm.internal.FileOffset;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.ClosedChannelException;
+import java.nio.file.Path;
 
 /**
- * Reads the lines of a complete gzip file in one pass. Positions and checksums count uncompressed
- * bytes, so an offset stays valid when its file is compressed. Memory is bounded by the longest
- * line.
+ * Reads the lines of a file that does not grow, such as a gzip file, in one pass. Positions and
+ * checksums count uncompressed bytes, so an offset stays valid when its file is compressed. Memory
+ * is bounded by the longest line.
  */
-final class GzipFile implements OpenFile {
+final class StreamedFile implements OpenFile {
   private final InputStream in;
   private final FileChecksum checksum = FileChecksum.empty(FileFormat.LINES);
   private final LineScanner scanner;
@@ -30,16 +32,12 @@ final class GzipFile implements OpenFile {
 
   private boolean isClosed;
 
-  GzipFile(Content content, FileOffset start) throws IOException {
-    this.in = content.stream();
+  StreamedFile(Path path, InputStream content, FileOffset start) {
+    this.in = content;
     this.windowStart = start.position();
     this.scanner =
         new LineScanner(
-            content.file().path(),
-            this::read,
-            start.position(),
-            start.sequence() + 1,
-            UnwrittenPages.ignored());
+            path, this::read, start.position(), start.sequence() + 1, UnwrittenPages.ignored());
   }
 
   @Override
@@ -91,7 +89,7 @@ final class GzipFile implements OpenFile {
 
   @Override
   public FileOffset offsetAfter(long sequence) {
-    uncovered = checksum.addUpTo(sequence, uncovered, FileFormat.LINES);
+    uncovered = checksum.addUpTo(sequence, uncovered, FileFormat.LINES::stored);
     return checksum.offset(sequence);
   }
 

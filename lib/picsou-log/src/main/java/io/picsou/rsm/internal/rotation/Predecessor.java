@@ -1,8 +1,7 @@
-package io.picsou.rsm.file;
+package io.picsou.rsm.internal.rotation;
 
-import io.picsou.rsm.file.FileContents.Content;
-import io.picsou.rsm.file.FileContents.Encoding;
 import io.picsou.rsm.internal.FileOffset;
+import io.picsou.rsm.internal.rotation.FileView.Encoding;
 import java.io.IOException;
 import java.nio.file.attribute.FileTime;
 import java.util.zip.CRC32;
@@ -19,7 +18,7 @@ import java.util.zip.CRC32;
  * @param size the size of the content, or 0 if it is unknown or there was no such file
  * @param id an ID or an inode, or 0 if there was no such file
  */
-record Predecessor(long size, long id) {
+public record Predecessor(long size, long id) {
   static final Predecessor NONE = new Predecessor(0, 0);
   static final Predecessor UNKNOWN = new Predecessor(0, 1);
 
@@ -49,7 +48,7 @@ record Predecessor(long size, long id) {
   }
 
   /** Describes a file that the source has not read. */
-  static Predecessor of(Content content) throws IOException {
+  static Predecessor of(FileView content) throws IOException {
     return of(content.head(), content.statedSize(), content.file().modified());
   }
 
@@ -81,7 +80,7 @@ record Predecessor(long size, long id) {
     return ((id >>> PART_BITS) & PART_MASK) == checksum(head, size);
   }
 
-  Match match(Content content) throws IOException {
+  Match match(FileView content) throws IOException {
     if (size == 0) {
       return isUnknown() ? Match.UNKNOWN : Match.OTHER;
     }

@@ -1,4 +1,4 @@
-package io.picsou.rsm.file;
+package io.picsou.rsm.internal.rotation;
 
 import java.math.BigInteger;
 import java.util.Arrays;
@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -25,6 +26,9 @@ record RotatedName(
     List<BigInteger> numbers,
     boolean isForeign,
     boolean isTemporary) {
+  /** Stands for a name that adds no number to that of the current file. */
+  static final RotatedName NONE = new RotatedName("", "", List.of(), List.of(), true, false);
+
   private static final Pattern COMPRESSED = Pattern.compile("\\.(gz|bz2|xz|zst|lz4|zip|Z)$");
   private static final Pattern NUMBER = Pattern.compile("[0-9]+");
   private static final Pattern WORD = Pattern.compile("\\p{L}{2,}|~");
@@ -35,26 +39,42 @@ record RotatedName(
   /** The shortest dates, such as 202701, have one digit more. */
   private static final int MAX_COUNTER_DIGITS = 5;
 
+  /** A year and a month, which sort as they are written. */
+  private static final Pattern DATE = Pattern.compile("(?<![0-9])20[0-9]{2}[-_.]?(0[1-9]|1[0-2])");
+
   /** Parses the names of one log. */
   static final class Parser {
     private final String current;
     private final String currentShape;
     private final Set<String> words;
 
+    /** The part before the date, if the current name is only one of the dated names. */
+    private final Optional<String> beforeDate;
+
     Parser(String current, String glob) {
       this.current = current;
       this.currentShape = withoutNumbers(current);
       this.words = Set.copyOf(matches(WORD, current + " " + glob));
+      Matcher date = DATE.matcher(current);
+      this.beforeDate =
+          date.find() && !glob.startsWith(current)
+              ? Optional.of(current.substring(0, date.start()))
+              : Optional.empty();
     }
 
-    /** Returns nothing if the name adds no number to that of the current file. */
-    Optional<RotatedName> parse(String name) {
+    RotatedName parse(String name) {
       String stem = COMPRESSED.matcher(name).replaceFirst("");
+      String shape = withoutNumbers(stem);
+      if (shape.equals(currentShape) && beforeDate.filter(stem::startsWith).isPresent()) {
+        List<String> date = matches(NUMBER, stem.substring(beforeDate.get().length()));
+        // The log begins with the file that the user has named.
+        boolean isEarlier = stem.length() <= current.length() && stem.compareTo(current) < 0;
+        return of(stem, date, isEarlier, /* isTemporary= */ false);
+      }
       List<String> digits = matches(NUMBER, addedPart(stem));
       if (digits.isEmpty()) {
-        return Optional.empty();
+        return NONE;
       }
-      String shape = withoutNumbers(stem);
       boolean isTemporary = TEMPORARY.matcher(stem).find();
       // The name differs from the current one, or from a rotated one, in a number of the former.
       boolean isOfNeighbor =
@@ -64,14 +84,14 @@ record RotatedName(
                   || (isDigit(stem, current.length() - 1) && isDigit(stem, current.length())));
       boolean hasOtherWord =
           !words.containsAll(matches(WORD, isTemporary ? stem.replace(".tmp", "") : stem));
-      return Optional.of(
-          new RotatedName(
-              stem,
-              shape + "/" + (isCounter(digits) ? 0 : digits.size()),
-              digits,
-              digits.stream().map(BigInteger::new).toList(),
-              isOfNeighbor || hasOtherWord,
-              isTemporary));
+      return of(stem, digits, isOfNeighbor || hasOtherWord, isTemporary);
+    }
+
+    private static RotatedName of(
+        String stem, List<String> digits, boolean isForeign, boolean isTemporary) {
+      String shape = withoutNumbers(stem) + "/" + (isCounter(digits) ? 0 : digits.size());
+      List<BigInteger> numbers = digits.stream().map(BigInteger::new).toList();
+      return new RotatedName(stem, shape, digits, numbers, isForeign, isTemporary);
     }
 
     /** Removes the beginning and the end that a name shares with the current file's. */
@@ -114,6 +134,18 @@ record RotatedName(
   /** Returns whether the name has a counter and no date, as {@code app.log.2} has. */
   boolean isCounter() {
     return isCounter(digits);
+  }
+
+  /** Returns whether the numbers begin with a date whose year is last, as in 03-01-2027. */
+  boolean hasYearLast() {
+    return digits.size() >= 3 && digits.get(0).length() <= 2 && digits.get(2).length() == 4;
+  }
+
+  /** Returns whether they begin with a date that has its year, or with a Unix time. */
+  boolean hasDate() {
+    return hasYearLast()
+        || DATE.matcher(String.join("-", digits)).lookingAt()
+        || digits.get(0).matches("1[0-9]{9}([0-9]{3})?");
   }
 
   /** Returns the numbers before the last one, which are a date if the last one is a counter. */

@@ -1,0 +1,201 @@
+package io.picsou.rsm.internal.rotation;
+
+import java.io.IOException;
+import java.math.BigInteger;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/**
+ * Chooses how to read the names of one naming scheme. Programs disagree on whether a higher counter
+ * is older, and on the order of day and month.
+ *
+ * <p>The order in which the source has read the files decides first. Otherwise the usual reading
+ * applies. Modification times select another one only if all of them agree with it, and if neither
+ * a copy nor one edited file explains them too.
+ */
+final class NameOrder {
+  /** A program that copies a directory is taken to need at most this time for each file. */
+  private static final Duration COPY_TIME = Duration.ofMillis(250);
+
+  /** The rate that it is taken to reach within a file, which is 1 MB/s. */
+  private static final int COPIED_BYTES_PER_MILLI = 1_000;
+
+  /** What a choice rests on. */
+  enum Basis {
+    /** The names or the record. */
+    NAMES,
+    /** Only the modification times. */
+    TIMES,
+    /** Nothing, so that the files must not be read. */
+    UNDECIDED
+  }
+
+  record Choice(Reading reading, Basis basis) {}
+
+  /**
+   * One way to read the names.
+   *
+   * @param date the indexes of the first numbers, the most significant first
+   * @param countsDown whether a higher last number is older
+   */
+  record Reading(List<Integer> date, boolean countsDown) implements Comparator<ListedFile> {
+    @Override
+    public int compare(ListedFile one, ListedFile other) {
+      List<BigInteger> ours = one.name().numbers();
+      List<BigInteger> theirs = other.name().numbers();
+      for (int rank = 0; rank < ours.size(); rank++) {
+        int at = rank < date.size() ? date.get(rank) : rank;
+        int order = ours.get(at).compareTo(theirs.get(at));
+        if (order != 0) {
+          return countsDown && rank == ours.size() - 1 ? -order : order;
+        }
+      }
+      return 0;
+    }
+  }
+
+  private final List<ListedFile> files;
+  private final Listing listing;
+  private final RecordedOrder recorded;
+
+  NameOrder(List<ListedFile> files, Listing listing, RecordedOrder recorded) {
+    this.files = files;
+    this.listing = listing;
+    this.recorded = recorded;
+  }
+
+  /**
+   * @param isCounted whether the last number is a counter
+   */
+  Choice choose(boolean isCounted) throws IOException {
+    List<Reading> readings = confirmed(possibleReadings(isCounted));
+    Reading usual = readings.get(0);
+    Reading timed = readings.stream().min(Comparator.comparingLong(this::inversions)).orElseThrow();
+    if (timed.equals(usual) || hasDelayedCompression(usual)) {
+      return new Choice(usual, Basis.NAMES);
+    }
+    boolean mayBeEdited = inversions(usual) == 1 && recorded.previous().isComplete();
+    // A copy is written in the order of the names, in which 10 may come before 9.
+    List<Path> paths = sorted(timed).stream().map(ListedFile::path).toList();
+    boolean followsNames = usual.countsDown() || paths.equals(paths.stream().sorted().toList());
+    boolean mayBeCopy = followsNames && (mayBeCopied(files) || isCurrentOlder(timed));
+    return inversions(timed) > 0 || mayBeEdited || mayBeCopy
+        ? new Choice(usual, Basis.UNDECIDED)
+        : new Choice(timed, Basis.TIMES);
+  }
+
+  /** Returns the readings that the names allow, the usual one first. */
+  private List<Reading> possibleReadings(boolean isCounted) {
+    RotatedName sample = files.get(0).name();
+    if (sample.isCounter()) {
+      // The usual name of Log4j 2 is app-1.log. Other programs count down.
+      boolean countsUp = sample.stem().matches(".*-" + sample.lastDigits() + "\\D+");
+      return List.of(new Reading(List.of(), !countsUp), new Reading(List.of(), countsUp));
+    }
+    List<List<Integer>> dates = new ArrayList<>();
+    for (int month = 0; month <= 1 && sample.hasYearLast(); month++) {
+      int at = month;
+      if (files.stream().allMatch(each -> each.name().numbers().get(at).intValue() <= 12)) {
+        dates.add(List.of(2, at, 1 - at));
+      }
+    }
+    List<Reading> possible = new ArrayList<>();
+    (dates.isEmpty() ? List.of(List.<Integer>of()) : dates)
+        .forEach(date -> possible.add(new Reading(date, false)));
+    // Only Log4j 2 counts down after a date, and never from 0.
+    if (isCounted && files.stream().allMatch(each -> each.name().lastNumber() > 0)) {
+      List.copyOf(possible).forEach(up -> possible.add(new Reading(up.date(), true)));
+    }
+    return possible;
+  }
+
+  /** Returns the readings that agree with the order in which files were read, if any does. */
+  private List<Reading> confirmed(List<Reading> possible) throws IOException {
+    List<Reading> left = new ArrayList<>();
+    for (Reading reading : possible) {
+      if (possible.size() > 1 && isConfirmed(reading, reading.equals(possible.get(0)))) {
+        left.add(reading);
+      }
+    }
+    left = left.isEmpty() ? new ArrayList<>(possible) : left;
+    String shape = files.get(0).name().shape();
+    List<Reading> earlier = recorded.confirmed().getOrDefault(shape, List.of());
+    if (left.stream().anyMatch(earlier::contains)) {
+      left.retainAll(earlier);
+    }
+    if (left.size() < possible.size()) {
+      recorded.confirmed().put(shape, left);
+    }
+    return left;
+  }
+
+  private boolean isConfirmed(Reading reading, boolean isUsual) throws IOException {
+    List<ListedFile> sorted = new ArrayList<>(sorted(reading));
+    listing.unrotated().ifPresent(sorted::add);
+    if (recorded.previous().equals(Predecessor.NONE)) {
+      // The source is in the first file of the log, unless older ones have been restored.
+      return sorted.stream().limit(1).anyMatch(recorded.own()::contains)
+          && (isUsual || inversions(reading) == 0);
+    }
+    for (int at = 1; at < sorted.size(); at++) {
+      if (recorded.own().contains(sorted.get(at))
+          && recorded.precedes(lastWithContent(sorted, at - 1), sorted.get(at), listing)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private ListedFile lastWithContent(List<ListedFile> sorted, int index) throws IOException {
+    int at = index;
+    while (at > 0 && listing.isEmpty(sorted.get(at))) {
+      at--;
+    }
+    return sorted.get(at);
+  }
+
+  private List<ListedFile> sorted(Reading reading) {
+    return files.stream().filter(each -> each.size() > 0).sorted(reading).toList();
+  }
+
+  private long inversions(Reading reading) {
+    List<ListedFile> sorted = sorted(reading);
+    return IntStream.range(1, sorted.size())
+        .filter(at -> sorted.get(at - 1).wasWrittenAfter(sorted.get(at)))
+        .count();
+  }
+
+  /** Returns whether only the newest file is uncompressed, as with logrotate's delaycompress. */
+  private boolean hasDelayedCompression(Reading reading) {
+    return reading.countsDown()
+        && files.stream().allMatch(each -> each.isCompressed() == (each.name().lastNumber() > 1))
+        && files.stream().anyMatch(each -> !each.isCompressed());
+  }
+
+  /** The newest rotated file may have been compressed after the last write to the current one. */
+  private boolean isCurrentOlder(Reading reading) {
+    List<ListedFile> sorted = sorted(reading);
+    ListedFile before = sorted.get(sorted.size() - 2);
+    return listing
+        .unrotated()
+        .filter(each -> each.size() > 0 && before.isNewerThan(each))
+        .isPresent();
+  }
+
+  /** Returns whether at least half of the files were written as soon as a copy would write them. */
+  static boolean mayBeCopied(List<ListedFile> files) {
+    List<ListedFile> byTime =
+        files.stream().sorted(Comparator.comparing(ListedFile::modified)).toList();
+    int quick = 0;
+    for (int at = 1; at < byTime.size(); at++) {
+      ListedFile file = byTime.get(at);
+      long limit = COPY_TIME.toMillis() + file.size() / COPIED_BYTES_PER_MILLI;
+      quick += file.millisAfter(byTime.get(at - 1)) <= limit ? 1 : 0;
+    }
+    return 2 * quick >= byTime.size() - 1;
+  }
+}
