@@ -57,7 +57,12 @@ record Batch(
 
   /** Returns the position from which the source reads the records after this batch. */
   ReplayIndex.Position endPosition() {
-    return ReplayIndex.Position.after(sent.get(sent.size() - 1), end());
+    return positionAfter(sent.size());
+  }
+
+  /** Returns the position after a number of records, which is at least 1. */
+  ReplayIndex.Position positionAfter(int count) {
+    return ReplayIndex.Position.after(sent.get(count - 1), offsetAfter(count));
   }
 
   /** The offset after the last record. */

@@ -18,7 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 
@@ -137,7 +139,13 @@ final class OffsetsFile implements AutoCloseable {
     latest.forEach(
         (partition, offset) -> {
           if (released.topic().isLog() && LogOffsets.identifiesLog(offset)) {
-            keepEarlier(connector, partition, released.records().get(0).sourceOffset());
+            List<ReplayIndex.Position> files =
+                released
+                    .topic()
+                    .rotationIndex()
+                    .map(index -> index.finishedUpTo(LogOffsets.sequence(offset)))
+                    .orElse(List.of());
+            keepEarlier(connector, partition, released.records().get(0).sourceOffset(), files);
           }
           put(connector, partition, offset);
         });
@@ -147,13 +155,23 @@ final class OffsetsFile implements AutoCloseable {
   /**
    * Adds an earlier offset, and thins out the others. Their spacing grows with their age, so that a
    * few dozen cover any log, and a replay skips no more entries than it is behind.
+   *
+   * @param files the last positions in the files of a rotated log, all of which are kept
    */
-  private void keepEarlier(String connector, Map<String, ?> partition, Map<String, ?> offset) {
+  private void keepEarlier(
+      String connector,
+      Map<String, ?> partition,
+      Map<String, ?> offset,
+      List<ReplayIndex.Position> files) {
     long head = LogOffsets.sequence(offset);
     List<Long> kept = new ArrayList<>(history(connector, partition).keySet());
     put(connector, earlier(partition, head), offset);
     Map<Map<String, ?>, Map<String, ?>> stored = connectors.get(connector);
-    kept.removeIf(sequence -> !stored.containsKey(earlier(partition, sequence)));
+    files.forEach(end -> stored.put(earlier(partition, end.next()), end.offset()));
+    Set<Long> fileEnds = files.stream().map(ReplayIndex.Position::next).collect(Collectors.toSet());
+    kept.removeIf(
+        sequence ->
+            fileEnds.contains(sequence) || !stored.containsKey(earlier(partition, sequence)));
     long above = head;
     for (int i = kept.size() - 1; i > 0; i--) {
       if (above - kept.get(i - 1) <= Math.max(MIN_SPACING, head - above)) {

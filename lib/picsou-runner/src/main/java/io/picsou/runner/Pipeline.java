@@ -122,9 +122,13 @@ public final class Pipeline implements AutoCloseable {
       topic =
           new Topic(
               name, known.isEmpty() ? 0 : known.lastKey(), partition.get(LogOffsets.RSM), options);
-      known.forEach(
-          (next, offset) ->
-              topic.replayIndex().passed(new ReplayIndex.Position(next, partition, offset)));
+      source.rotatedPattern().map(RotationIndex::new).ifPresent(topic::indexRotations);
+      for (Map.Entry<Long, Map<String, ?>> each : known.entrySet()) {
+        ReplayIndex.Position position =
+            new ReplayIndex.Position(each.getKey(), partition, each.getValue());
+        topic.replayIndex().passed(position);
+        topic.rotationIndex().ifPresent(index -> index.add(position));
+      }
       if (!unpackedTopics.contains(name) && source.packUnlessConfigured()) {
         topic.countEntries();
       }

@@ -76,6 +76,11 @@ final class Replay implements AutoCloseable {
 
   private Position next;
 
+  /** The topic offsets that the running task may read. They are one file of a rotated log. */
+  private long spanFirst;
+
+  private long spanEnd;
+
   /** The position after the first record of the last returned batch, or null. */
   private Position lastBatch;
 
@@ -96,7 +101,11 @@ final class Replay implements AutoCloseable {
 
   private static boolean isVerifiable(Topic topic) {
     Map<String, ?> newest = topic.replayIndex().newest().offset();
-    return topic.isLog() && newest != null && LogOffsets.identifiesLog(newest);
+    // Each offset from which a rotated log is read identifies its own file.
+    return topic.isLog()
+        && topic.rotationIndex().isEmpty()
+        && newest != null
+        && LogOffsets.identifiesLog(newest);
   }
 
   /** Returns whether a failure is an I/O error that does not show that anything was deleted. */
@@ -135,7 +144,7 @@ final class Replay implements AutoCloseable {
       } else if (polled.isEmpty()) {
         return List.of();
       } else if (state == State.SEARCHING) {
-        existing = tried;
+        existing = Math.max(wanted, spanFirst);
         continueSearch();
       } else {
         List<SinkRecord> records = select(Batch.of(topic, next.next(), polled, 0));
@@ -151,28 +160,47 @@ final class Replay implements AutoCloseable {
   private List<SourceRecord> poll() throws InterruptedException {
     if (task == null) {
       tried = state == State.SEARCHING ? wanted + (existing - wanted) / 2 : wanted;
-      Position known = index.before(tried);
-      next =
-          state == State.FROM_INDEX || !topic.isLog()
-              ? known
-              : LogOffsets.between(known, tried, index.after(tried));
+      next = findStart();
       verifying = !verified && !index.isEnd(next);
       task = source.startAt(verifying ? index.newest() : next);
     }
     return Objects.requireNonNullElse(task.poll(), List.of());
   }
 
+  private Position findStart() {
+    Position known = index.before(tried);
+    spanFirst = tried;
+    spanEnd = Long.MAX_VALUE;
+    if (topic.rotationIndex().isEmpty()) {
+      return state == State.FROM_INDEX || !topic.isLog()
+          ? known
+          : LogOffsets.between(known, tried, index.after(tried));
+    }
+    RotationIndex.Span span =
+        topic
+            .rotationIndex()
+            .get()
+            .spanAt(tried)
+            .orElseThrow(() -> new ConnectException("no recorded offset identifies its file"));
+    spanFirst = span.first();
+    spanEnd = span.end();
+    return state == State.FROM_INDEX && known.next() > spanFirst ? known : span.start();
+  }
+
   /** Returns the wanted records of a batch, up to those that the topic holds. */
   private List<SinkRecord> select(Batch batch) {
-    long held = topic.firstHeld();
+    long held = Math.min(topic.firstHeld(), spanEnd);
     List<SinkRecord> records = batch.between(wanted, held);
     if (!records.isEmpty()) {
       requested = records.get(records.size() - 1).kafkaOffset() + 1;
-      lastBatch = Position.after(batch.sent().get(0), batch.offsetAfter(1));
+      lastBatch = batch.positionAfter(1);
     }
     wanted = Math.max(wanted, Math.min(batch.end(), held));
     next = batch.endPosition();
-    if (batch.end() > held) {
+    if (wanted >= spanEnd) {
+      stopTask();
+      state = State.FROM_INDEX;
+    } else if (batch.end() > held) {
       stopTask();
     } else {
       index.passed(next);
@@ -195,7 +223,8 @@ final class Replay implements AutoCloseable {
       warnOnce("is gone, so the sink gets the earliest record that is left", failure);
       existing = topic.firstHeld();
     }
-    wanted = verifying ? existing : Math.max(wanted, tried) + 1;
+    long afterFailure = spanEnd == Long.MAX_VALUE ? Math.max(wanted, tried) + 1 : spanEnd;
+    wanted = verifying ? existing : Math.min(existing, afterFailure);
     index.deletedBefore(wanted);
     continueSearch();
   }

@@ -3,9 +3,12 @@ package io.picsou.runner;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.SourceHealth;
 import io.picsou.connect.config.internal.Placement;
+import io.picsou.connect.config.internal.RsmReplicas;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
@@ -179,6 +182,13 @@ final class SourceWorker extends Worker implements Replay.Source {
   /** Returns the source partition of the task's log, or null if it does not read a log. */
   Map<String, String> logPartition() {
     return LogOffsets.partition(task, taskSettings);
+  }
+
+  /** Returns the pattern of the log's rotated files, if it has any. */
+  Optional<Path> rotatedPattern() {
+    return Optional.ofNullable(RsmReplicas.resolve(taskSettings, 0).get("file.rotated.pattern"))
+        .filter(pattern -> !pattern.isBlank())
+        .map(pattern -> Path.of(pattern.trim()));
   }
 
   @Override

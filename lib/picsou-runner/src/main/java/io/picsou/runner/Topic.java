@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -47,6 +48,7 @@ final class Topic {
   private final TreeMap<Long, Batch> held = new TreeMap<>();
   private final ReplayIndex replayIndex = new ReplayIndex();
   private final String rsm;
+  private Optional<RotationIndex> rotationIndex = Optional.empty();
   private Replay.Source source;
   private boolean countsEntries;
   private long heldRecords;
@@ -134,8 +136,9 @@ final class Topic {
       Batch batch = Batch.of(this, next, records, bytes);
       inFlight.add(batch);
       held.put(batch.first(), batch);
-      replayIndex.passed(ReplayIndex.Position.after(records.get(0), batch.offsetAfter(1)));
+      replayIndex.passed(batch.positionAfter(1));
       replayIndex.passed(batch.endPosition());
+      rotationIndex.ifPresent(index -> index.addAll(batch));
       heldBytes += bytes;
       heldRecords += records.size();
       next = batch.end();
@@ -160,6 +163,16 @@ final class Topic {
   /** Returns the index of the positions from which the source can replay records. */
   ReplayIndex replayIndex() {
     return replayIndex;
+  }
+
+  /** Returns the offsets of the files of a rotated log, if the source reads one. */
+  Optional<RotationIndex> rotationIndex() {
+    return rotationIndex;
+  }
+
+  /** Declares that the log is rotated. Call this before the first record is appended. */
+  void indexRotations(RotationIndex index) {
+    rotationIndex = Optional.of(index);
   }
 
   /** Whether a source waits for room. */

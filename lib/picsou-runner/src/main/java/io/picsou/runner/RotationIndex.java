@@ -1,0 +1,130 @@
+package io.picsou.runner;
+
+import io.picsou.runner.ReplayIndex.Position;
+import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.StreamSupport;
+
+/**
+ * The last source offset in each file of a rotated log (docs/reference/records.md). A replay reads
+ * each file from its own offset, which identifies it by its content. Counting from the oldest file
+ * would number the lines differently once a file is deleted. Thread-safe.
+ */
+final class RotationIndex {
+  /** The offsets file holds these offsets, and is rewritten at each commit. */
+  static final int MAX_FILES = 4096;
+
+  /** Offsets are kept for this many more files than exist, because files may be restored. */
+  static final int SPARE_FILES = 32;
+
+  /**
+   * A range of topic offsets that one source task may read.
+   *
+   * @param start where the task starts, at or before the offset that was asked for
+   * @param end the topic offset after the range
+   */
+  record Span(Position start, long first, long end) {}
+
+  private final Path pattern;
+  private final TreeMap<Long, Position> lastInFile = new TreeMap<>();
+  private long capacity = SPARE_FILES;
+
+  /**
+   * @param pattern the value of {@code file.rotated.pattern}
+   */
+  RotationIndex(Path pattern) {
+    this.pattern = pattern.toAbsolutePath();
+  }
+
+  /** Adds the position after a record. Calls must be in the order of the log. */
+  synchronized void add(Position position) {
+    if (number(position, "checksum", -1) < 0) {
+      return; // An operator has written that offset, and it identifies no file.
+    }
+    if (!lastInFile.isEmpty() && isInSameFile(lastInFile.lastEntry().getValue(), position)) {
+      lastInFile.pollLastEntry();
+    }
+    lastInFile.put(position.next(), position);
+    if (lastInFile.size() > capacity) {
+      capacity = Math.min(MAX_FILES, countFiles() + SPARE_FILES);
+    }
+    while (lastInFile.size() > capacity) {
+      lastInFile.pollFirstEntry();
+    }
+  }
+
+  /** Adds the last position of each file that a batch has lines of. */
+  void addAll(Batch batch) {
+    Position end = batch.endPosition();
+    for (int count = 1; !isInSameFile(batch.positionAfter(count), end); count++) {
+      add(batch.positionAfter(count));
+    }
+    add(end);
+  }
+
+  private long countFiles() {
+    try (DirectoryStream<Path> files =
+        Files.newDirectoryStream(pattern.getParent(), pattern.getFileName().toString())) {
+      return StreamSupport.stream(files.spliterator(), false).count();
+    } catch (IOException | DirectoryIteratorException e) {
+      return lastInFile.size(); // Nothing shows that a file is gone.
+    }
+  }
+
+  /** Returns the last offsets of the files that end at or before a line, apart from the newest. */
+  synchronized List<Position> finishedUpTo(long sequence) {
+    long newest = lastInFile.isEmpty() ? 0 : lastInFile.lastKey();
+    return List.copyOf(lastInFile.headMap(Math.min(sequence + 1, newest)).values());
+  }
+
+  /** Returns how to read from a topic offset on, unless no recorded offset leads to its line. */
+  synchronized Optional<Span> spanAt(long offset) {
+    Optional<Position> before =
+        Optional.ofNullable(lastInFile.floorEntry(offset)).map(Map.Entry::getValue);
+    Map.Entry<Long, Position> later = lastInFile.higherEntry(offset);
+    if (later == null) {
+      return Optional.empty();
+    }
+    Position anchor = later.getValue();
+    long firstLine = firstLine(anchor);
+    // The first line of a file may have begun in the previous one.
+    boolean isWhole =
+        firstLine == 1
+            || before
+                .filter(end -> end.next() == firstLine - 1)
+                .filter(end -> number(end, "position", 0) == number(anchor, "previous_size", 0))
+                .isPresent();
+    long first = isWhole ? firstLine - 1 : firstLine;
+    if (offset < first) {
+      return before.map(start -> new Span(start, start.next(), first));
+    }
+    Map<String, Object> rewound = new HashMap<>(anchor.offset());
+    rewound.put("position_seq", anchor.next());
+    rewound.put("seq", offset);
+    return Optional.of(
+        new Span(
+            new Position(offset, anchor.partition(), rewound),
+            Math.max(first, before.map(Position::next).orElse(0L)),
+            anchor.next()));
+  }
+
+  private static boolean isInSameFile(Position one, Position other) {
+    return firstLine(one) == firstLine(other);
+  }
+
+  private static long firstLine(Position position) {
+    return number(position, "first", 1);
+  }
+
+  private static long number(Position position, String field, long absent) {
+    return position.offset().get(field) instanceof Number value ? value.longValue() : absent;
+  }
+}
