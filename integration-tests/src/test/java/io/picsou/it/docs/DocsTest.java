@@ -93,6 +93,7 @@ class DocsTest {
         "docs/benchmark-method.md",
         "docs/configuration.md",
         "docs/connect-clusters.md",
+        "docs/connectors/rotation.md#conditions",
         "docs/failover.md#logins-and-key-stores",
         "docs/getting-started.md",
         "docs/java-api.md#dependencies",

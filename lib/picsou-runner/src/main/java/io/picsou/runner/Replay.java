@@ -184,7 +184,7 @@ final class Replay implements AutoCloseable {
             .orElseThrow(() -> new ConnectException("no recorded offset identifies its file"));
     spanFirst = span.first();
     spanEnd = span.end();
-    return state == State.FROM_INDEX && known.next() > spanFirst ? known : span.start();
+    return state == State.FROM_INDEX ? span.startNear(known) : span.start();
   }
 
   /** Returns the wanted records of a batch, up to those that the topic holds. */

@@ -25,13 +25,22 @@ final class RotationIndex {
   /** Offsets are kept for this many more files than exist, because files may be restored. */
   static final int SPARE_FILES = 32;
 
+  /** An earlier position may be in a header that other files have too. */
+  private static final int IDENTIFYING_BYTES = 16 << 10;
+
   /**
    * A range of topic offsets that one source task may read.
    *
    * @param start where the task starts, at or before the offset that was asked for
    * @param end the topic offset after the range
    */
-  record Span(Position start, long first, long end) {}
+  record Span(Position start, long first, long end) {
+    /** Prefers a known position, which saves reading the file from its start. */
+    Position startNear(Position known) {
+      boolean isOfUse = known.next() > first && number(known, "position", 0) >= IDENTIFYING_BYTES;
+      return isOfUse ? known : start;
+    }
+  }
 
   private final Path pattern;
   private final TreeMap<Long, Position> lastInFile = new TreeMap<>();

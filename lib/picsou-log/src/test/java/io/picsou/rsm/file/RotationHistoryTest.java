@@ -233,7 +233,7 @@ class RotationHistoryTest {
 
     private void beforeFileOperation() {
       if (rotating != null && random.nextInt(operationsPerStep) == 0) {
-        rotating.step(1 + random.nextInt(3));
+        rotating.step(1 + random.nextInt(4));
       }
     }
 
@@ -241,7 +241,14 @@ class RotationHistoryTest {
       if (random.nextInt(4) == 0) {
         restart();
       }
-      operationsPerStep = 1 << random.nextInt(7);
+      // A source at the end of its file meets that file's compression.
+      for (int poll = random.nextInt(30); poll > 0 && !isAtEnd(); poll--) {
+        transfer();
+      }
+      if (needsCommit) {
+        return;
+      }
+      operationsPerStep = 2 << random.nextInt(7);
       rotating =
           new SteppedProgram(
               beforeStep -> {
@@ -255,10 +262,14 @@ class RotationHistoryTest {
               });
       // A rotator finishes before a source gives up, which takes three seconds.
       for (int poll = 0; poll < 10 && rotating != null && !rotating.hasEnded(); poll++) {
-        rotating.step(random.nextInt(3));
+        rotating.step(random.nextInt(4));
         transfer(Duration.ofMillis(250).toNanos());
       }
       finishRotating();
+    }
+
+    private boolean isAtEnd() {
+      return hasStopped || needsCommit || read.position().sequence() == lines();
     }
 
     private void finishRotating() {
@@ -268,7 +279,7 @@ class RotationHistoryTest {
       }
     }
 
-    /** A second reader gets the same lines as the first one did, or none. */
+    /** A second reader gets the same lines as the first one did, unless they are deleted. */
     private void readAgain() throws InterruptedException {
       if (recorded.isEmpty()) {
         return;
@@ -288,14 +299,13 @@ class RotationHistoryTest {
           Frame frame = second.poll(2_000);
           for (Entry line : frame == null ? List.<Entry>of() : frame.entries()) {
             assertThat(line.sequence()).isEqualTo(++after);
-            assertThat(new String(line.payload(), UTF_8)).isEqualTo(lines.get((int) after - 1));
+            if (after <= end) {
+              assertThat(new String(line.payload(), UTF_8)).isEqualTo(lines.get((int) after - 1));
+            }
           }
         }
       } catch (ReplacedLogException e) {
-        boolean isShort = anchor.position().position() < 256 + header.length();
-        assertThat(end <= linesDeleted || isShort || e.getMessage().contains("decompressed"))
-            .as("%s", e)
-            .isTrue();
+        assertThat(end).as("%s", e).isLessThanOrEqualTo(linesDeleted);
       }
     }
 
@@ -354,7 +364,13 @@ class RotationHistoryTest {
     private void onStop(ReplacedLogException stop) {
       source.close();
       finishRotating();
-      if (hasLostLines || (wasCopied && stop.getMessage().contains("Neither the names nor"))) {
+      // Unusual counters need the previous file, or the times of several files with content.
+      boolean isUnusual =
+          rotator == Rotator.LOG4J_MIN || rotator == Rotator.LOG4J_WITH_COUNTER_LAST;
+      boolean isUndecided = stop.getMessage().contains("Neither the names nor");
+      if (hasLostLines
+          || (isUndecided && (wasCopied || isUnusual))
+          || (isUnusual && linesDeleted > 0 && stop.getMessage().contains("is gone"))) {
         hasStopped = true;
         return;
       }

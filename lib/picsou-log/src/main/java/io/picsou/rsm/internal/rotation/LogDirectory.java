@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
-/** The place of a log's current file and its rotated files. It paces their listings. */
+/** Scans for a log's current file and its rotated files. It paces their listings. */
 public final class LogDirectory {
   /** How long Logback may take to begin compressing a file. */
   private static final Duration SETTLING_TIME = Duration.ofSeconds(10);
@@ -33,6 +33,10 @@ public final class LogDirectory {
   private static final Duration QUIET_INTERVAL_PER_FILE = Duration.ofMillis(20);
 
   final Path current;
+
+  /** Whether that name is the one of a day, so that later files follow it. */
+  final boolean hasDatedPath;
+
   final LongSupplier nanoTime;
   final FileView.Shared shared;
   private final Path pattern;
@@ -58,6 +62,7 @@ public final class LogDirectory {
     this.shared = new FileView.Shared(new LinkedHashMap<>(), isCancelled);
     this.names =
         new RotatedName.Parser(current.getFileName().toString(), pattern.getFileName().toString());
+    this.hasDatedPath = !names.parse(current.getFileName().toString()).digits().isEmpty();
     this.settling = new Wait(SETTLING_TIME, nanoTime);
     expireListing();
   }
@@ -110,11 +115,6 @@ public final class LogDirectory {
   /** Returns the size of the current file, or 0 if there is none. Any thread may call it. */
   public long currentBytes() throws IOException {
     return currentFile().map(ListedFile::size).orElse(0L);
-  }
-
-  /** Returns whether the current name is that of one day, so that later files follow it. */
-  boolean hasDatedPath() {
-    return !names.parse(current.getFileName().toString()).digits().isEmpty();
   }
 
   Optional<ListedFile> currentFile() throws IOException {

@@ -8,7 +8,11 @@ public sealed interface Lookup<T> {
   record Found<T>(T value) implements Lookup<T> {}
 
   /** No file can be read now. The reason of {@link Cause#BLOCKED} includes the remedy. */
-  record Missing<T>(Cause cause, String reason) implements Lookup<T> {}
+  record Missing<T>(Cause cause, String reason) implements Lookup<T> {
+    <R> Lookup<R> cast() {
+      return new Missing<>(cause, reason);
+    }
+  }
 
   /** Why no file can be read. */
   enum Cause {
@@ -47,9 +51,6 @@ public sealed interface Lookup<T> {
 
   /** Takes the next step if something was found. */
   default <R> Lookup<R> then(Step<T, R> step) throws IOException {
-    if (this instanceof Missing<T> missing) {
-      return new Missing<>(missing.cause(), missing.reason());
-    }
-    return step.apply(((Found<T>) this).value());
+    return this instanceof Found<T> found ? step.apply(found.value()) : ((Missing<T>) this).cast();
   }
 }

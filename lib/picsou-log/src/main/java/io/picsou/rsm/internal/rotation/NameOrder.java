@@ -72,13 +72,24 @@ final class NameOrder {
    * @param isCounted whether the last number is a counter
    */
   Choice choose(boolean isCounted) throws IOException {
-    List<Reading> readings = confirmed(possibleReadings(isCounted));
+    List<Reading> possible = possibleReadings(isCounted);
+    List<Reading> confirmed = new ArrayList<>();
+    for (Reading reading : possible) {
+      if (possible.size() > 1 && isConfirmed(reading, reading.equals(possible.get(0)))) {
+        confirmed.add(reading);
+      }
+    }
+    List<Reading> readings = narrow(possible, confirmed);
     Reading usual = readings.get(0);
     Reading timed = readings.stream().min(Comparator.comparingLong(this::inversions)).orElseThrow();
     if (timed.equals(usual) || hasDelayedCompression(usual)) {
       return new Choice(usual, Basis.NAMES);
     }
-    boolean mayBeEdited = inversions(usual) == 1 && recorded.previous().isComplete();
+    boolean mayBeEdited =
+        inversions(usual) == 1
+            && recorded.previous().isComplete()
+            && confirmed.isEmpty()
+            && files.stream().anyMatch(each -> each.name().lastNumber() <= 1);
     // A copy is written in the order of the names, in which 10 may come before 9.
     List<Path> paths = sorted(timed).stream().map(ListedFile::path).toList();
     boolean followsNames = usual.countsDown() || paths.equals(paths.stream().sorted().toList());
@@ -113,15 +124,9 @@ final class NameOrder {
     return possible;
   }
 
-  /** Returns the readings that agree with the order in which files were read, if any does. */
-  private List<Reading> confirmed(List<Reading> possible) throws IOException {
-    List<Reading> left = new ArrayList<>();
-    for (Reading reading : possible) {
-      if (possible.size() > 1 && isConfirmed(reading, reading.equals(possible.get(0)))) {
-        left.add(reading);
-      }
-    }
-    left = left.isEmpty() ? new ArrayList<>(possible) : left;
+  /** Keeps the readings that this listing and earlier ones have confirmed, and remembers them. */
+  private List<Reading> narrow(List<Reading> possible, List<Reading> confirmed) {
+    List<Reading> left = new ArrayList<>(confirmed.isEmpty() ? possible : confirmed);
     String shape = files.get(0).name().shape();
     List<Reading> earlier = recorded.confirmed().getOrDefault(shape, List.of());
     if (left.stream().anyMatch(earlier::contains)) {
@@ -133,6 +138,7 @@ final class NameOrder {
     return left;
   }
 
+  /** Returns whether a reading agrees with the order in which the source has read the files. */
   private boolean isConfirmed(Reading reading, boolean isUsual) throws IOException {
     List<ListedFile> sorted = new ArrayList<>(sorted(reading));
     listing.unrotated().ifPresent(sorted::add);

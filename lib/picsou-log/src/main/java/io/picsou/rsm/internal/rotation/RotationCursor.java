@@ -89,15 +89,16 @@ public final class RotationCursor implements Closeable {
     }
     watch();
     Lookup<FileView> found = next.then(this::awaitSwitch).then(RotationCursor::checkReadable);
-    if (found.is(Cause.BLOCKED)) {
-      next = found.then(unreached -> next); // The next listing may show a complete file.
+    if (found instanceof Lookup.Missing<FileView> missing && found.is(Cause.BLOCKED)) {
+      next = missing.cast(); // The next listing may show a complete file.
     }
     return found;
   }
 
   private Lookup<FileView> awaitSwitch(int index) {
     FileView view = following.orElseThrow();
-    boolean hasSwitched = index < order.last() || switching.hasEnded(view.file().key());
+    boolean hasSwitched =
+        index < order.last() || switching.hasEnded(List.of(file, view.file().key()));
     return hasSwitched ? new Found<>(view) : Lookup.missing(Cause.PENDING);
   }
 
@@ -167,13 +168,12 @@ public final class RotationCursor implements Closeable {
         checkPrevious(listed, index, previous, previousFile)
             .then(listed::checkRecord)
             .then(listed::follower);
-    OptionalInt before = listed.predecessor(index);
-    if (previousFile.isEmpty() && before.isPresent()) {
-      previousFile = Optional.of(listed.get(before.getAsInt()));
+    if (previousFile.isEmpty()) {
+      previousFile = listed.predecessor(index).stream().mapToObj(listed::get).findAny();
     }
+    see(listed.get(index));
     unread.update(listed, index);
     hold(listed, index, found);
-    see(listed.get(index));
     return found;
   }
 
@@ -183,7 +183,7 @@ public final class RotationCursor implements Closeable {
   static Lookup<Integer> checkPrevious(
       RotationOrder order, int index, Predecessor previous, Optional<ListedFile> previousFile)
       throws IOException {
-    if (order.matchPredecessor(index) == Match.GROWN) {
+    if (!order.isUndecided(index) && order.matchPredecessor(index) == Match.GROWN) {
       ListedFile grown = order.get(order.predecessor(index).orElseThrow());
       if (grown.isCompressed() || previousFile.orElse(grown).hasKeyOf(grown)) {
         return Lookup.blocked(
@@ -201,9 +201,10 @@ public final class RotationCursor implements Closeable {
     Set<ListedFile> archives = findPossibleArchives(listing);
     RotationOrder listed = order(listing, archives);
     int held = following.map(view -> listed.find(view.file()::hasKeyOf).orElse(-1)).orElse(-1);
-    int index = listed.find(archives::contains).orElse(-1);
-    if (index >= 0 && (held < 0 || index < held) && isArchive(listed, index)) {
-      return lookAfter(listed, index);
+    for (int index = 0; index < (held < 0 ? listed.last() + 1 : held); index++) {
+      if (archives.contains(listed.get(index)) && isArchive(listed, index)) {
+        return lookAfter(listed, index);
+      }
     }
     // The open file shows its own end, and the held one shows that no file lay between them, unless
     // a writer that was slow to switch has used a file that was empty at the last listing.
@@ -211,7 +212,7 @@ public final class RotationCursor implements Closeable {
     if (held < 0 || (before.isPresent() && listed.get(before.getAsInt()).wasWrittenAfter(seen))) {
       return Lookup.missing(Cause.REOPEN);
     }
-    Lookup<Integer> later = listed.firstFrom(held, held + 1, listed.get(held));
+    Lookup<Integer> later = listed.firstFrom(held, held + 1, seen);
     hold(listed, held - 1, later);
     return later;
   }
@@ -235,19 +236,19 @@ public final class RotationCursor implements Closeable {
     return archives;
   }
 
-  /** Equal content is not enough, because a later file may have only the same header. */
+  /** Equal content is not enough, because other files may have only the same header. */
   private boolean isArchive(RotationOrder listed, int index) throws IOException {
     boolean isOldest = previous.equals(Predecessor.NONE) && index == 0;
     return listed.get(index).modified().equals(seen.modified())
-        || listed.matchPredecessor(index).hasContent()
+        || listed.followsPredecessor(index)
         || (isOldest && listed.get(index).toString().endsWith(".gz"));
   }
 
   /** Adopts a listing, and opens the file that {@link #following} stands for in it. */
   private void hold(RotationOrder listed, int index, Lookup<Integer> found) throws IOException {
     int ahead = found instanceof Found<Integer> later ? later.value() : listed.last();
-    boolean isHeld = found instanceof Found || (found.is(Cause.END) && ahead > index);
     if (!found.is(Cause.BLOCKED)) {
+      boolean isHeld = ahead > index && !listed.isExtra(ahead, seen);
       Optional<FileView> replaced = following;
       following = isHeld ? Optional.of(listed.listing.open(listed.get(ahead))) : Optional.empty();
       if (replaced.isPresent()) {
@@ -315,7 +316,7 @@ public final class RotationCursor implements Closeable {
     long currentBytes = current.map(ListedFile::size).orElse(0L);
     boolean isOwn = current.filter(seen::hasKeyOf).isPresent();
     long ownBytes = Math.max(0, (isOwn ? currentBytes : size) - position);
-    return ownBytes + rotatedBytesAhead + (isOwn || directory.hasDatedPath() ? 0 : currentBytes);
+    return ownBytes + rotatedBytesAhead + (isOwn || directory.hasDatedPath ? 0 : currentBytes);
   }
 
   @Override

@@ -235,10 +235,14 @@ final class RotationOrder {
         .orElse("");
   }
 
+  boolean isUndecided(int index) {
+    return scheme(index).filter(its -> its.basis() == NameOrder.Basis.UNDECIDED).isPresent();
+  }
+
   /** Finds a file itself, unless its position in its naming scheme is unknown. */
   Lookup<Integer> checkPosition(int index) {
-    NamingScheme scheme = schemes.get(files.get(index));
-    if (scheme != null && scheme.basis() == NameOrder.Basis.UNDECIDED) {
+    if (isUndecided(index)) {
+      NamingScheme scheme = scheme(index).orElseThrow();
       return Lookup.blocked(
           "Neither the names nor the modification times show whether %s is older than %s. Give the"
               + " rotated files times in their true order with touch -d, at least an hour apart"
@@ -303,6 +307,12 @@ final class RotationOrder {
     return match == Match.GROWN && !isNeighbor && beginsWithPredecessor(index)
         ? Match.OTHER
         : match;
+  }
+
+  /** Returns whether the recorded file is certainly the predecessor of the one at an index. */
+  boolean followsPredecessor(int index) throws IOException {
+    OptionalInt before = predecessor(index);
+    return before.isPresent() && recorded.precedes(get(before.getAsInt()), get(index), listing);
   }
 
   /** Returns whether the file at an index begins with all the content of the recorded one. */

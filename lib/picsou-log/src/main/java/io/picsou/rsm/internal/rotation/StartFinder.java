@@ -86,9 +86,9 @@ public final class StartFinder {
     Lookup<Integer> found;
     if (fields.get(RotationFields.FILE) instanceof String name) {
       found = findNamed(order, name);
-    } else if (hasPosition() && anchor.sequence() != offset.sequence()) {
-      // The lines of this file have been read before, whatever has become of the other files.
-      return findOffset(order, candidates).then(index -> open(order, index, previous));
+    } else if (anchor.sequence() != offset.sequence() && !candidates.isEmpty()) {
+      // Any file with the offset's bytes has these lines, whatever has become of the other files.
+      return open(order, order.find(candidates::contains).orElseThrow(), previous);
     } else if (hasPosition()) {
       found = findOffset(order, candidates).then(index -> checkTimes(order, index));
     } else if (offset.sequence() == 0 && !fields.containsKey(RotationFields.FIRST)) {
@@ -105,9 +105,7 @@ public final class StartFinder {
     LogStart start = LogStart.of(order);
     // Files whose order is unknown may only seem to have a gap.
     int before = Math.min(Math.max(0, start.index() - 1), order.last());
-    boolean isUndecided =
-        order.scheme(before).filter(its -> its.basis() == NameOrder.Basis.UNDECIDED).isPresent();
-    if (isUndecided && !order.isExtra(before)) {
+    if (order.isUndecided(before) && !order.isExtra(before)) {
       return order.checkPosition(before);
     }
     Lookup<Integer> first = firstFrom(order, start.index());
@@ -182,10 +180,13 @@ public final class StartFinder {
               + " remove the field inode from the offset.",
           its);
     }
-    // The order has chosen among several files that begin alike.
-    return candidates.size() > 1
-        ? order.checkPosition(found.getAsInt())
-        : new Found<>(found.getAsInt());
+    // Among several files that begin alike, the order has chosen.
+    for (ListedFile alike : candidates.size() > 1 ? search.matching() : List.<ListedFile>of()) {
+      if (order.isUndecided(order.indexOf(alike))) {
+        return order.checkPosition(order.indexOf(alike));
+      }
+    }
+    return new Found<>(found.getAsInt());
   }
 
   /**
