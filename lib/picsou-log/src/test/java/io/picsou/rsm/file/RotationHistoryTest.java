@@ -43,6 +43,12 @@ class RotationHistoryTest {
     runHistories(directory, FIRST, ROTATORS);
   }
 
+  /** In this history, a compression ends between two reads of the compressed file. */
+  @Test
+  void aFileIsNotCopiedAgainFromItsArchive(@TempDir Path directory) throws Exception {
+    runHistories(directory, 101, 1);
+  }
+
   @Test
   @Tag("slow")
   void theSameHoldsForFurtherHistories(@TempDir Path directory) throws Exception {
