@@ -39,6 +39,14 @@ public final class ConnectClient {
   private static final Duration RETRY_BACKOFF = Duration.ofMillis(300);
   private static final int MAX_REDIRECTS = 5;
 
+  /** A load balancer may pass a request to a starting worker more than once. */
+  private static final int MAX_REPEATS = 3;
+
+  /**
+   * Every gateway must route this, and a worker answers it without Kafka and without its leader.
+   */
+  public static final Request PING = Request.get("/connectors");
+
   /** 303 is excluded: it asks for a GET, whose success would be mistaken for that of the change. */
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 307, 308);
 
@@ -75,7 +83,8 @@ public final class ConnectClient {
 
   /**
    * Sends an idempotent request until its response is final or the time is up. Workers that cannot
-   * be reached are not waited for, but a gateway that answers with 502, 503 or 504 is.
+   * be reached are not waited for, but a worker that is starting is, and so is a gateway that
+   * answers with 502, 503 or 504.
    *
    * @param temporary whether the same request may get a better response later
    * @param waiting takes the reason for each repetition
@@ -105,9 +114,11 @@ public final class ConnectClient {
   }
 
   /**
-   * Tries each worker once, until one responds with a status other than 5xx.
+   * Tries each worker in turn, until one that serves the REST API responds with a status other than
+   * 5xx.
    *
-   * @return a 5xx response only if it is Connect's own, and no worker had a better one
+   * @return a 5xx response only if it is Connect's own, and no worker had a better one. A 404 is
+   *     either Connect's own, or that of a gateway which routes other requests
    */
   public RestResponse send(Request request) throws UnreachableException, InterruptedException {
     List<String> reasons = new ArrayList<>();
@@ -118,7 +129,7 @@ public final class ConnectClient {
       int index = (first + i) % workers.size();
       WorkerAddress worker = workers.get(index);
       try {
-        RestResponse response = follow(worker, request);
+        RestResponse response = ask(worker, request);
         if (!response.isServerError()) {
           preferred = index;
           return response;
@@ -128,6 +139,9 @@ public final class ConnectClient {
         }
         isTemporary |= response.isGatewayError();
         reasons.add(reason(worker, response.error()));
+      } catch (UnreachableException e) {
+        isTemporary |= e.isTemporary();
+        reasons.add(reason(worker, e.getMessage()));
       } catch (IOException e) {
         isTemporary |=
             e instanceof HttpTimeoutException && !(e instanceof HttpConnectTimeoutException);
@@ -138,6 +152,32 @@ public final class ConnectClient {
       throw new UnreachableException(String.join("; ", reasons), isTemporary);
     }
     return failure;
+  }
+
+  /**
+   * A worker that is starting responds to everything with 404, as a gateway may to a request that
+   * it blocks. Only the response to {@link #PING} tells them apart.
+   *
+   * @throws UnreachableException if the address does not serve the REST API at all
+   */
+  private RestResponse ask(WorkerAddress worker, Request request)
+      throws IOException, InterruptedException {
+    RestResponse response = follow(worker, request);
+    if (response.isUnrouted()) {
+      RestResponse ping = follow(worker, PING);
+      if (ping.isUnrouted()) {
+        throw new UnreachableException(
+            ping.isJettyError()
+                ? "it is starting or stopping. If that lasts, check the path in the address"
+                : ping.error(),
+            ping.isJettyError());
+      }
+    }
+    // The worker may have finished its startup just before the ping.
+    for (int i = 0; i < MAX_REPEATS && response.isUnrouted(); i++) {
+      response = follow(worker, request);
+    }
+    return response;
   }
 
   /** Returns the TLS session of a request to a worker. It sends nothing to one without https. */

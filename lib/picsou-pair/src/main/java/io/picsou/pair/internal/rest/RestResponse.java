@@ -56,6 +56,19 @@ public record RestResponse(int status, String body) {
     return json().has("error_code");
   }
 
+  /** Whether the status is 404, and does not come from Connect's REST resources. */
+  public boolean isUnrouted() {
+    return status == NOT_FOUND && !isConnectError();
+  }
+
+  /**
+   * Whether this is the error page of Jetty, which a worker runs without any handler while it
+   * starts or stops. Jetty sends that page only for some methods, such as GET.
+   */
+  boolean isJettyError() {
+    return json().has("url") && json().path("status").asInt() == status;
+  }
+
   /** The body; a missing node if it is not JSON. */
   private JsonNode json() {
     try {
@@ -82,6 +95,16 @@ public record RestResponse(int status, String body) {
 
   public boolean isObject() {
     return json().isObject();
+  }
+
+  /** Whether the body has no fields or elements. */
+  public boolean isEmpty() {
+    return json().isEmpty();
+  }
+
+  /** Whether the body describes a connector. */
+  public boolean isConnector() {
+    return json().has("config");
   }
 
   public Worker worker() {

@@ -14,8 +14,8 @@ public final class UnreachableException extends IOException {
   }
 
   /**
-   * Whether a worker accepted the connection and was only slow, or a gateway may find another
-   * worker.
+   * Whether a worker accepted the connection and was only slow or starting, or a gateway may find
+   * another worker.
    */
   public boolean isTemporary() {
     return isTemporary;

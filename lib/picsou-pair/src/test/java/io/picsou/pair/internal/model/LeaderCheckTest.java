@@ -99,7 +99,7 @@ class LeaderCheckTest {
 
     withLostWorker().stop("sink");
 
-    assertThat(requests).containsExactly("check", "PUT /connectors/sink/stop");
+    assertThat(requests.stream().distinct()).containsExactly("check", "PUT /connectors/sink/stop");
   }
 
   @Test

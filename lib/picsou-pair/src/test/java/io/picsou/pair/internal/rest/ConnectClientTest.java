@@ -2,6 +2,7 @@ package io.picsou.pair.internal.rest;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.node.JsonNodeFactory;
@@ -50,6 +51,16 @@ class ConnectClientTest {
       case "502", "503", "504" ->
           send(exchange, requests.size() == 1 ? Integer.parseInt(base) : 200, "gateway");
       case "busy" -> send(exchange, 500, "{\"error_code\": 500, \"message\": \"timed\\nout\"}");
+      case "starting" -> sendAsStarting(exchange);
+      case "unknown" -> send(exchange, 404, "<h1>Not Found</h1>");
+      case "blocking" -> send(exchange, exchange.getRequestMethod().equals("GET") ? 200 : 404, "");
+      case "started", "balancer" -> {
+        if (base.equals("started") ? requests.size() == 1 : requests.size() % 2 == 1) {
+          sendAsStarting(exchange);
+        } else {
+          send(exchange, 200, "{}");
+        }
+      }
       case "moved" -> redirect(exchange, "/worker/connectors");
       case "elsewhere" -> redirect(exchange, elsewhere);
       case "loop" -> redirect(exchange, "/loop/connectors");
@@ -63,6 +74,10 @@ class ConnectClientTest {
                   new String(exchange.getRequestBody().readAllBytes(), UTF_8),
                   exchange.getRequestHeaders().getFirst("Authorization")));
     }
+  }
+
+  private static void sendAsStarting(HttpExchange exchange) throws IOException {
+    send(exchange, 404, "{\"message\": \"Not Found\", \"url\": \"/\", \"status\": \"404\"}");
   }
 
   private static void redirect(HttpExchange exchange, String location) throws IOException {
@@ -107,6 +122,32 @@ class ConnectClientTest {
     assertThat(client(status).retry(CREATE, Duration.ofDays(1), r -> false, r -> {}).isSuccess())
         .isTrue();
     assertThat(requests).hasSize(2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"starting", "unknown"})
+  void movesOnFromAnAddressThatRoutesNothing(String base) throws Exception {
+    assertThat(client(base, "worker").send(CREATE).isSuccess()).isTrue();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"starting, true, it is starting", "unknown, false, Check the path in the address"})
+  void onlyAStartingWorkerIsWorthWaitingFor(String base, boolean isTemporary, String reason) {
+    assertThatExceptionOfType(UnreachableException.class)
+        .isThrownBy(() -> client(base).send(CREATE))
+        .withMessageContaining(reason)
+        .matches(failure -> failure.isTemporary() == isTemporary);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"started", "balancer"})
+  void repeatsARequestThatAStartingWorkerHasMissed(String base) throws Exception {
+    assertThat(client(base).send(CREATE).isSuccess()).isTrue();
+  }
+
+  @Test
+  void returnsThe404OfAGatewayThatRoutesOtherRequests() throws Exception {
+    assertThat(client("blocking").send(CREATE).error()).endsWith("Check the path in the address");
   }
 
   @Test
