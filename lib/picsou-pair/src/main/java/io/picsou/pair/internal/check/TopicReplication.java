@@ -15,19 +15,27 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.regex.PatternSyntaxException;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.errors.RetriableException;
 
 /**
  * How durable a source connector's topic is. One receiver's acknowledgment completes an entry, so
  * Kafka must have it on more than one broker.
  *
  * @param settings all settings of the connector, with those that were chosen for a new topic
+ * @param isUnanswered whether Kafka was asked, and has not answered
  */
-public record TopicReplication(Map<String, String> settings, List<Finding> findings) {
+public record TopicReplication(
+    Map<String, String> settings, List<Finding> findings, boolean isUnanswered) {
+  private TopicReplication(Map<String, String> settings, List<Finding> findings) {
+    this(settings, findings, /* isUnanswered= */ false);
+  }
+
   /**
    * Chooses the settings of a new topic, or checks an existing one.
    *
@@ -40,6 +48,7 @@ public record TopicReplication(Map<String, String> settings, List<Finding> findi
     Side side = link.sideOf(source);
     String topic = link.hasNamedTopic(source) ? link.topic(source) : inUse;
     String obstacle = side.name() + ".command.kafka.bootstrap.servers is not set";
+    boolean isUnanswered = false;
     try {
       if (!side.kafka().isEmpty()) {
         try (Admin admin = TopicCheck.admin(side)) {
@@ -53,8 +62,18 @@ public record TopicReplication(Map<String, String> settings, List<Finding> findi
         | InvalidConfigurationException
         | PatternSyntaxException e) {
       obstacle = (e.getCause() == null ? e : e.getCause()).getMessage();
+      isUnanswered = e.getCause() instanceof RetriableException;
     }
-    return new TopicReplication(settings, withoutKafka(link, source, obstacle));
+    return new TopicReplication(settings, withoutKafka(link, source, obstacle), isUnanswered);
+  }
+
+  /** Returns the settings, with an earlier choice if Kafka has not answered. */
+  public Map<String, String> settingsAfter(Map<String, String> earlierChoice) {
+    Map<String, String> all = new TreeMap<>(settings);
+    if (isUnanswered) {
+      all.putAll(earlierChoice);
+    }
+    return all;
   }
 
   /**

@@ -59,7 +59,7 @@ final class LinkUpdate {
     this.needsHandover = needsHandover;
     for (ConnectorRole role : ConnectorRole.values()) {
       if (needsHandover) {
-        wanted.put(role, workers.forNewTopic(link, role));
+        wanted.put(role, workers.forNewTopic(link, role, registered.get(role)));
         TopicReplication.warningOfLoss(link, role, registered.get(role), wanted.get(role))
             .ifPresent(workers::say);
       } else {

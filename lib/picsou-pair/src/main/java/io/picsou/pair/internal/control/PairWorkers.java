@@ -210,6 +210,14 @@ public final class PairWorkers {
 
   /** Like {@link #accepted}, with the settings for a topic that is yet to be created. */
   Map<String, String> forNewTopic(PairLink link, ConnectorRole role) throws InterruptedException {
+    return forNewTopic(link, role, Map.of());
+  }
+
+  /**
+   * @param before the connector's present settings, whose choice stays if Kafka does not answer
+   */
+  Map<String, String> forNewTopic(PairLink link, ConnectorRole role, Map<String, String> before)
+      throws InterruptedException {
     Map<String, String> settings = accepted(link, role);
     if (!role.isSource() || link.hasNamedTopic(role)) {
       return settings;
@@ -217,7 +225,7 @@ public final class PairWorkers {
     TopicReplication replication = TopicReplication.of(link, role, settings, /* inUse= */ null);
     // With a silent broker, this request may time out although that of the check has not.
     replication.findings().forEach(this::warnOnce);
-    return replication.settings();
+    return replication.settingsAfter(TopicReplication.chosen(link, role, before));
   }
 
   /** Limits the tuning of Kafka's clients, in both directions, to what these connectors have. */

@@ -4,6 +4,7 @@ import static io.picsou.pair.internal.model.ConnectorRole.PICSOU_SOURCE;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
+import io.picsou.local.LocalPorts;
 import io.picsou.pair.internal.check.TopicDryRun.Outcome;
 import io.picsou.pair.internal.model.PairLink;
 import java.util.Collections;
@@ -105,6 +106,23 @@ class TopicReplicationTest {
     TopicReplication choice = choose(file);
     assertThat(choice.settings()).isEqualTo(Links.with(file).settings(PICSOU_SOURCE));
     assertThat(choice.findings().toString()).contains("Kafka refuses a new topic (forbidden)");
+  }
+
+  @Test
+  void anEarlierChoiceStaysOnlyIfKafkaDoesNotAnswer() throws Exception {
+    Map<String, String> earlier = Map.of(NewTopicChoice.FACTOR, "3");
+    brokers = 1;
+    assertThat(choose("").settingsAfter(earlier)).containsEntry(NewTopicChoice.FACTOR, "-1");
+
+    PairLink link =
+        Links.with(
+            "b.command.kafka.request.timeout.ms=1 b.command.kafka.default.api.timeout.ms=1"
+                + " b.command.kafka.bootstrap.servers=127.0.0.1:"
+                + LocalPorts.next());
+    assertThat(
+            TopicReplication.of(link, PICSOU_SOURCE, link.settings(PICSOU_SOURCE), null)
+                .settingsAfter(earlier))
+        .containsAllEntriesOf(earlier);
   }
 
   @Test
