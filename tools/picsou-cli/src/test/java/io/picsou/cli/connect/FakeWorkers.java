@@ -9,12 +9,14 @@ import io.picsou.local.LocalPorts;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * The REST interface of one side's Connect workers, as far as the commands use it. What connectors
@@ -22,6 +24,13 @@ import java.util.function.Consumer;
  */
 final class FakeWorkers implements AutoCloseable {
   private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** The phases of a worker's startup, whose responses {@code StartingWorkerIT} checks. */
+  enum Phase {
+    NO_RESOURCES,
+    NO_CONNECTORS,
+    READY
+  }
 
   private final Map<String, Map<String, String>> connectors = new TreeMap<>();
   private final Set<String> running = new HashSet<>();
@@ -31,6 +40,8 @@ final class FakeWorkers implements AutoCloseable {
   private HttpServer server;
   private volatile Consumer<String> listener = request -> {};
   private volatile List<?> offsets = List.of();
+  private volatile String taskWorker = "";
+  private final List<HttpServer> others = new ArrayList<>();
 
   /**
    * @param changed called after each request that has changed something
@@ -42,9 +53,31 @@ final class FakeWorkers implements AutoCloseable {
 
   /** Starts responding, on the same port as before. */
   void start() throws IOException {
-    server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), 0);
-    server.createContext("/", this::answer);
-    server.start();
+    server = listen(port, () -> Phase.READY);
+  }
+
+  /** Returns a further address of the cluster, which asks for its phase at each request. */
+  String addWorker(Supplier<Phase> phase) throws IOException {
+    int other = LocalPorts.next();
+    others.add(listen(other, phase));
+    return "localhost:" + other;
+  }
+
+  private HttpServer listen(int at, Supplier<Phase> phase) throws IOException {
+    HttpServer worker =
+        HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), at), 0);
+    worker.createContext("/", exchange -> answer(exchange, phase.get()));
+    worker.start();
+    return worker;
+  }
+
+  void reportTasksAt(String worker) {
+    taskWorker = worker;
+  }
+
+  /** Returns the settings of all connectors, by name. */
+  synchronized Map<String, Map<String, String>> settings() {
+    return new TreeMap<>(connectors);
   }
 
   /** Stops responding, but keeps its connectors. */
@@ -79,6 +112,19 @@ final class FakeWorkers implements AutoCloseable {
     return running.contains(name) ? connectors.get(name) : null;
   }
 
+  private void answer(HttpExchange exchange, Phase phase) throws IOException {
+    String request = exchange.getRequestMethod() + " " + exchange.getRequestURI().getPath();
+    if (phase == Phase.NO_RESOURCES) {
+      send(exchange, 404, Map.of("message", "Not Found", "url", "/", "status", "404"));
+    } else if (phase == Phase.NO_CONNECTORS && request.equals("GET /connectors")) {
+      send(exchange, 200, Map.of());
+    } else if (phase == Phase.NO_CONNECTORS && request.endsWith("/resume")) {
+      send(exchange, 404, Map.of("error_code", 404, "message", "Unknown connector"));
+    } else {
+      answer(exchange);
+    }
+  }
+
   private void answer(HttpExchange exchange) throws IOException {
     listener.accept(exchange.getRequestMethod() + " " + exchange.getRequestURI());
     String[] path = exchange.getRequestURI().getPath().split("/", -1);
@@ -88,16 +134,24 @@ final class FakeWorkers implements AutoCloseable {
     Object found = Map.of();
     if (action.equals("GET") && exchange.getRequestURI().getPath().equals("/connectors")) {
       found = list();
+    } else if (action.equals("GET") && settings().containsKey(name)) {
+      found = Map.of("config", settings().getOrDefault(name, Map.of()));
     } else if (action.equals("GET offsets") && !offsets.isEmpty()) {
       found = Map.of("offsets", offsets);
     } else if (action.equals("GET offsets") && haveRun.contains(name)) {
       found = Map.of("offsets", List.of(Map.of("partition", Map.of(), "offset", Map.of("seq", 1))));
+    } else if (action.equals("GET offsets")) {
+      found = Map.of("offsets", List.of());
     } else if (path[1].equals("connectors") && !action.startsWith("GET")) {
       change(action, name, body);
       changed.run();
     }
-    byte[] text = JSON.writeValueAsBytes(found);
-    exchange.sendResponseHeaders(200, text.length);
+    send(exchange, 200, found);
+  }
+
+  private static void send(HttpExchange exchange, int status, Object body) throws IOException {
+    byte[] text = JSON.writeValueAsBytes(body);
+    exchange.sendResponseHeaders(status, text.length);
     exchange.getResponseBody().write(text);
     exchange.close();
   }
@@ -108,7 +162,9 @@ final class FakeWorkers implements AutoCloseable {
         (name, settings) -> {
           String state = running.contains(name) ? "RUNNING" : "STOPPED";
           List<?> tasks =
-              running.contains(name) ? List.of(Map.of("id", 0, "state", state)) : List.of();
+              running.contains(name)
+                  ? List.of(Map.of("id", 0, "state", state, "worker_id", taskWorker))
+                  : List.of();
           Map<String, Object> status = new TreeMap<>();
           status.put("name", name);
           status.put("connector", Map.of("state", state));
@@ -144,5 +200,6 @@ final class FakeWorkers implements AutoCloseable {
   @Override
   public void close() {
     server.stop(0);
+    others.forEach(each -> each.stop(0));
   }
 }

@@ -108,12 +108,14 @@ public record AcceptedSettings(
     Map<Tuning, Map<String, String>> candidates = candidates(link, role, precedent);
     Map<String, String> all = new TreeMap<>();
     candidates.values().forEach(all::putAll);
-    if (!canConfirm() || Tuning.areAccepted(all, settings, workers, link, role)) {
+    if (!canConfirm()
+        || Tuning.areAccepted(all, settings, precedent.settings(), workers, link, role)) {
       settings.putAll(all);
       return;
     }
     for (Map.Entry<Tuning, Map<String, String>> each : candidates.entrySet()) {
-      if (Tuning.areAccepted(each.getValue(), settings, workers, link, role)) {
+      if (Tuning.areAccepted(
+          each.getValue(), settings, precedent.settings(), workers, link, role)) {
         settings.putAll(each.getValue());
       } else {
         withheld.put(each.getKey(), "not all workers allow and support it");
@@ -138,7 +140,11 @@ public record AcceptedSettings(
               && precedent.endsWithout(link.name(role), EtcdConfig.HISTORY_PROOF))) {
         continue;
       }
-      Map<String, String> inUse = new TreeMap<>(tuning.isForClients() ? wanted : Map.of());
+      // Without a validation, the connector keeps what its plugin has accepted before.
+      boolean mayKeep =
+          tuning.isForClients()
+              || (!validated && !tuning.isAffectedBy(precedent.settings(), settings));
+      Map<String, String> inUse = new TreeMap<>(mayKeep ? wanted : Map.of());
       inUse.entrySet().retainAll(precedent.settings().entrySet());
       Optional<String> conflict = tuning.conflict(link, role);
       if (conflict.isPresent()) {

@@ -14,6 +14,7 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -169,26 +170,32 @@ public enum Tuning {
     return KafkaValues.number(link.settings(role), key, Long.MAX_VALUE);
   }
 
-  /** Whether all workers accept some defaults on top of a connector's other settings. */
+  /**
+   * Whether all workers accept some defaults on top of a connector's other settings.
+   *
+   * @param present the connector's present settings, which decide if a gateway hides a validation
+   */
   static boolean areAccepted(
       Map<String, String> defaults,
       Map<String, String> others,
+      Map<String, String> present,
       ConnectCluster workers,
       PairLink link,
       ConnectorRole role)
       throws InterruptedException {
     Map<String, String> probe = new TreeMap<>(others);
     probe.putAll(defaults);
+    boolean areInUse = present.entrySet().containsAll(defaults.entrySet());
     if (!defaults.containsKey(PairLink.COMPRESSION)) {
-      return defaults.isEmpty() || workers.allAccept(link.name(role), probe);
+      return defaults.isEmpty() || workers.allAccept(link.name(role), probe, areInUse);
     }
     // The workers must load zstd, and the topic's sink needs the small polls that limit its memory.
     probe.put(RecordSettings.CHECK_ZSTD, "true");
-    return workers.allAccept(link.name(role), probe)
+    return workers.allAccept(link.name(role), probe, areInUse)
         && workers
             .validate(link.name(sinkOf(role)), link.settings(sinkOf(role)))
-            .filter(errors -> !errors.containsKey(PairLink.POLL_RECORDS))
-            .isPresent();
+            .map(errors -> !errors.containsKey(PairLink.POLL_RECORDS))
+            .orElse(areInUse);
   }
 
   private static ConnectorRole sinkOf(ConnectorRole source) {
@@ -198,6 +205,13 @@ public enum Tuning {
   /** Whether it is a setting of Kafka's clients, for which validation is no proof. */
   boolean isForClients() {
     return this != ACK_QUORUM && this != HISTORY_PROOF;
+  }
+
+  /** Whether a change of a connector's other settings may make its plugin refuse this default. */
+  boolean isAffectedBy(Map<String, String> before, Map<String, String> after) {
+    return this == ACK_QUORUM
+        && Stream.of("picsou.sending.r", "picsou.receiving.r", "picsou.strategy", "picsou.acks")
+            .anyMatch(key -> !Objects.equals(before.get(key), after.get(key)));
   }
 
   /** Whether a connector has this default, and has failed in the way that it can cause. */

@@ -81,9 +81,19 @@ public final class PairSession implements Operator, AutoCloseable {
       ConnectCluster cluster = new ConnectCluster(side, login, out);
       cluster.retryFor(timeout, !isLost(side));
       cluster.limitTo(isLost(side) ? ConnectCluster.OPTIONAL_TIMEOUT : null);
+      cluster.watch(connectorNames(side));
       connect.put(side, cluster);
     }
     this.workers = new PairWorkers(connect, this::etcd, out);
+  }
+
+  private List<String> connectorNames(Side side) {
+    List<String> names = new ArrayList<>();
+    for (Side from : pair.sides()) {
+      PairLink direction = PairLink.withNewId(pair, from, pair.other(from), false);
+      direction.rolesAt(side).forEach(role -> names.add(direction.name(role)));
+    }
+    return names;
   }
 
   /**

@@ -30,7 +30,6 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -260,7 +259,7 @@ public final class PairWorkers {
     RegisteredConnector source =
         link.pair().isDeclared() ? find(link, link.sideOf(role)::equals).get(role) : null;
     LinkId tiedTo = new LinkId(source == null ? "" : source.setting(OffsetLinkSetting.NAME));
-    return stored(link, role).orElse(List.of()).stream()
+    return stored(link, role).stream()
         .map(Offset::offset)
         .filter(
             offset -> {
@@ -272,8 +271,7 @@ public final class PairWorkers {
         .toList();
   }
 
-  private Optional<List<Offset>> stored(PairLink link, ConnectorRole role)
-      throws InterruptedException {
+  private List<Offset> stored(PairLink link, ConnectorRole role) throws InterruptedException {
     return workers.get(link.sideOf(role)).offsets(link.name(role));
   }
 
@@ -292,7 +290,7 @@ public final class PairWorkers {
       offsets.add(
           new Offset(SourceOffsets.partition(log, replica), offset.isEmpty() ? null : offset));
     }
-    for (Offset old : stored(link, role).orElse(List.of())) {
+    for (Offset old : stored(link, role)) {
       if (offsets.stream().noneMatch(each -> each.partition().equals(old.partition()))) {
         offsets.add(new Offset(old.partition(), null));
       }

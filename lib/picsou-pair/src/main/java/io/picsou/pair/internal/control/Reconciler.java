@@ -109,6 +109,9 @@ public final class Reconciler {
           journal = journal.with(call, send(call, standby), time.now());
         } else if (action instanceof Wait wait) {
           waiting.set(wait.subject());
+          for (Side side : sidesOf(goal)) {
+            workers.at(side).contactAgain();
+          }
           time.sleep(POLL_INTERVAL);
         } else {
           return (Result) action;
@@ -186,7 +189,7 @@ public final class Reconciler {
     Map<ConnectorRole, RegisteredConnector> backups = new EnumMap<>(ConnectorRole.class);
     boolean hasLostWorker = false;
     Duration changeTimeout = Duration.ZERO;
-    for (Side side : goal.roles().stream().map(link::sideOf).distinct().toList()) {
+    for (Side side : sidesOf(goal)) {
       ConnectCluster cluster = workers.at(side);
       Map<String, RegisteredConnector> all = cluster.connectors();
       Set<WorkerAddress> lost = cluster.unreachable().keySet();
@@ -210,6 +213,10 @@ public final class Reconciler {
         hasLostWorker,
         changeTimeout,
         link.pair().isDeclared());
+  }
+
+  private List<Side> sidesOf(Goal goal) {
+    return goal.roles().stream().map(link::sideOf).distinct().toList();
   }
 
   /** Returns the answer to a check, and false for any other call. */

@@ -24,10 +24,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -57,12 +61,19 @@ public final class ConnectCluster {
   /** Covers one request that is forwarded to a silent worker, and its repetition. */
   private static final Duration OWNER_TIMEOUT = REQUEST_TIMEOUT.plusSeconds(10);
 
+  private static final Duration RETRY_BACKOFF = Duration.ofMillis(300);
+  private static final Duration PING_INTERVAL = Duration.ofSeconds(1);
+
+  /** How often an empty list of states is requested, so that it reaches more than one worker. */
+  private static final int STATUS_ATTEMPTS = 4;
+
   private static final String LEADER_CHECK = "-leader-check-";
   private static final ObjectMapper JSON = new ObjectMapper();
 
   private final Side side;
   private final RestSecurity defaults;
   private final ProgressOutput out;
+  private final Map<WorkerAddress, ConnectClient> clients = new ConcurrentHashMap<>();
   private Transport transport;
   private Duration minRetryTimeout = Duration.ZERO;
   private boolean isNeeded = true;
@@ -70,17 +81,29 @@ public final class ConnectCluster {
   /** Whether a worker has shown that it knows all connectors. */
   private boolean started;
 
+  /** The pair's connectors at this side, in both directions. */
+  private Set<String> ownNames = Set.of();
+
+  /** Those that a list may lack, because they are known not to exist. */
+  private final Set<String> absentNames = new HashSet<>();
+
   /** The limit for each request with all its repetitions, or null. */
   private Duration deadline;
 
   /** Null until {@link #contact} is called. */
   private FirstContact.Answers<WorkerAddress> contact;
 
-  /** The addresses that have failed at first contact, but only with an error of a gateway. */
-  private final Set<WorkerAddress> gateways = ConcurrentHashMap.newKeySet();
+  /** The addresses at which first contact has met a starting worker, or an error of a gateway. */
+  private final Set<WorkerAddress> notReady = ConcurrentHashMap.newKeySet();
 
-  /** Null until the workers have answered or timed out. */
-  private Map<WorkerAddress, String> unreachable;
+  /** Null until the workers have answered or timed out. The map is replaced, and never changed. */
+  private volatile Map<WorkerAddress, String> unreachable;
+
+  /** The pending requests of {@link #contactAgain}. */
+  private final Map<WorkerAddress, Background<String>> pings = new HashMap<>();
+
+  /** The workers that have not answered a validation, and would delay each further one. */
+  private final Set<WorkerAddress> notValidating = new HashSet<>();
 
   /** Delivers a request to the workers, and repeats it while they are not ready for it. */
   public interface Transport {
@@ -135,13 +158,64 @@ public final class ConnectCluster {
     return !unreachable().keySet().containsAll(side.addresses());
   }
 
+  /** Names the connectors that {@link #connectors} omits only if they do not exist. */
+  public void watch(Collection<String> names) {
+    ownNames = new TreeSet<>(names);
+  }
+
   /**
-   * All connectors by name, each with its info and status. It takes two requests, because Connect
-   * omits a connector that has no status yet from a list that expands the status.
+   * All connectors by name, each with its info and status. Any request may reach another worker
+   * than the last one, so the workers must confirm it once if the list lacks a connector of the
+   * pair.
    */
   public Map<String, RegisteredConnector> connectors() throws InterruptedException {
     awaitStartup();
-    return get("/connectors?expand=info").connectors(get("/connectors?expand=status"));
+    Duration start = Time.SYSTEM.now();
+    while (true) {
+      Map<String, RegisteredConnector> all = list();
+      Optional<String> omitted = findOmitted(all.keySet());
+      if (omitted.isEmpty()) {
+        return all;
+      }
+      backOff(start, omitted.get());
+    }
+  }
+
+  /** Connect omits a connector that has no status yet from a list that expands the status. */
+  private Map<String, RegisteredConnector> list() throws InterruptedException {
+    RestResponse infos = get("/connectors?expand=info");
+    RestResponse states = get("/connectors?expand=status");
+    for (int i = 1; i < STATUS_ATTEMPTS && states.isEmpty() && !infos.isEmpty(); i++) {
+      states = get("/connectors?expand=status");
+    }
+    return infos.connectors(states);
+  }
+
+  /** Returns a connector of the pair that exists, although it is not listed. */
+  private Optional<String> findOmitted(Set<String> listed) throws InterruptedException {
+    absentNames.removeAll(listed);
+    for (String name : ownNames) {
+      if (!listed.contains(name) && !absentNames.contains(name)) {
+        if (exists(name)) {
+          return Optional.of(name);
+        }
+        absentNames.add(name);
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Unlike a list, this waits until the worker has read its config topic. */
+  private boolean exists(String name) throws InterruptedException {
+    return awaitReadiness(Request.get(connectorPath(name))).isConnector();
+  }
+
+  /** Precedes the repetition of a request whose worker did not know an existing connector. */
+  private void backOff(Duration start, String name) throws InterruptedException {
+    if (Time.SYSTEM.now().minus(start).compareTo(retryTimeout()) >= 0) {
+      throw notReady("not all of them know the connector " + name);
+    }
+    Time.SYSTEM.sleep(RETRY_BACKOFF);
   }
 
   /**
@@ -151,12 +225,16 @@ public final class ConnectCluster {
   public void expect(Collection<String> names) throws InterruptedException {
     if (!started) {
       RestResponse list = send(Request.get("/connectors?expand=info"), retryTimeout());
-      started = list.isSuccess() && list.connectors(list).keySet().containsAll(names);
+      Set<String> listed = list.connectors(list).keySet();
+      started = list.isSuccess() && listed.containsAll(names);
+      if (started) {
+        ownNames.stream().filter(name -> !listed.contains(name)).forEach(absentNames::add);
+      }
     }
   }
 
   /**
-   * A worker that is starting lists no connectors, because it has not read its config topic yet. A
+   * A worker that is starting omits connectors from its list until it has read its config topic. A
    * request for a single connector is answered only after that, even if no connector has the name.
    */
   private void awaitStartup() throws InterruptedException {
@@ -183,16 +261,24 @@ public final class ConnectCluster {
   }
 
   /**
-   * Whether each listed worker that answers is known to accept the settings. A worker validates
-   * with its own plugins, which differ during an upgrade.
+   * Whether each listed worker that answers accepts the settings. A worker validates with its own
+   * plugins, which differ during an upgrade.
+   *
+   * @param ifHidden what to assume of a worker whose gateway does not route validation requests
    */
-  public boolean allAccept(String name, Map<String, String> settings) throws InterruptedException {
-    for (ConnectCluster worker : answeringWorkers()) {
-      if (!worker.validate(name, settings).map(Map::isEmpty).orElse(false)) {
+  public boolean allAccept(String name, Map<String, String> settings, boolean ifHidden)
+      throws InterruptedException {
+    Request request = validation(name, settings);
+    for (RestResponse response : askEach(request, VALIDATION_TIMEOUT)) {
+      boolean accepts =
+          response.status() == RestResponse.NOT_FOUND
+              ? ifHidden
+              : checked(request, response).invalidSettings().isEmpty();
+      if (!accepts) {
         return false;
       }
     }
-    return anyAnswers();
+    return true;
   }
 
   /**
@@ -201,9 +287,8 @@ public final class ConnectCluster {
    */
   public boolean allDefine(String name, Map<String, String> settings, String key)
       throws InterruptedException {
-    for (ConnectCluster worker : answeringWorkers()) {
-      Request request = validation(name, settings);
-      RestResponse response = worker.send(request, REQUEST_TIMEOUT);
+    Request request = validation(name, settings);
+    for (RestResponse response : askEach(request, REQUEST_TIMEOUT)) {
       if (response.isServerError()) {
         // Unlike a gateway that blocks validations, this may pass, and must not count as an answer.
         requireSuccess(request, response);
@@ -212,7 +297,7 @@ public final class ConnectCluster {
         return false;
       }
     }
-    return anyAnswers();
+    return true;
   }
 
   private static Request validation(String name, Map<String, String> settings) {
@@ -220,32 +305,47 @@ public final class ConnectCluster {
     return new Request("PUT", path, JSON.<ObjectNode>valueToTree(settings).put("name", name));
   }
 
-  private List<ConnectCluster> answeringWorkers() throws InterruptedException {
-    if (side.addresses().size() == 1) {
-      return List.of(this);
+  /** Returns the validation of each listed worker that answers. It throws if none does. */
+  private List<RestResponse> askEach(Request request, Duration limit) throws InterruptedException {
+    List<RestResponse> responses = new ArrayList<>();
+    if (side.addresses().size() > 1) {
+      for (WorkerAddress worker : side.addresses()) {
+        try {
+          if (!unreachable().containsKey(worker) && !notValidating.contains(worker)) {
+            responses.add(overHttp(clientOf(worker)).send(request, limit));
+          }
+        } catch (UnreachableException e) {
+          notValidating.add(worker);
+        }
+      }
     }
-    Set<WorkerAddress> down = unreachable().keySet();
-    return side.addresses().stream()
-        .filter(each -> !down.contains(each))
-        .map(each -> new ConnectCluster(side, overHttp(clientOf(List.of(each)))))
-        .toList();
+    return responses.isEmpty() ? List.of(send(request, limit)) : responses;
   }
 
   /** The committed offsets of a connector. */
-  public Optional<List<Offset>> offsets(String name) throws InterruptedException {
-    return get(connectorPath(name) + "/offsets").offsets();
+  public List<Offset> offsets(String name) throws InterruptedException {
+    Request request = Request.get(connectorPath(name) + "/offsets");
+    return get(request.path()).offsets().orElseThrow(() -> notConnect(request));
   }
 
   /** Whether the workers cannot read a source's offsets, as if its consumer cannot log in. */
   public boolean failsToReadOffsets(String name) throws InterruptedException {
+    Request ofConnector = Request.get(connectorPath(name));
     // This waits for any rebalance, which would fail the next request too.
-    send(Request.get(connectorPath(name)), retryTimeout());
-    try {
-      return send(Request.get(connectorPath(name) + "/offsets"), VALIDATION_TIMEOUT)
-          .isServerError();
-    } catch (RsmException e) {
-      // A consumer with the wrong protocol hangs. Workers that are down fail this request as well.
-      return send(Request.get(connectorPath(name)), retryTimeout()).isSuccess();
+    send(ofConnector, retryTimeout());
+    for (boolean isRepeated = false; ; isRepeated = true) {
+      Duration start = Time.SYSTEM.now();
+      try {
+        return send(Request.get(connectorPath(name) + "/offsets"), VALIDATION_TIMEOUT)
+            .isServerError();
+      } catch (RsmException e) {
+        // A consumer with the wrong protocol hangs. An earlier failure may be a worker's restart.
+        boolean hasHung = Time.SYSTEM.now().minus(start).compareTo(REQUEST_TIMEOUT) >= 0;
+        boolean workersAnswer = send(ofConnector, retryTimeout()).isSuccess();
+        if (hasHung || isRepeated) {
+          return workersAnswer;
+        }
+      }
     }
   }
 
@@ -257,8 +357,7 @@ public final class ConnectCluster {
       String name, Map<String, String> settings, String key) throws InterruptedException {
     List<String> values = new ArrayList<>();
     boolean isDefined = false;
-    for (ConnectCluster worker : answeringWorkers()) {
-      RestResponse response = worker.send(validation(name, settings), VALIDATION_TIMEOUT);
+    for (RestResponse response : askEach(validation(name, settings), VALIDATION_TIMEOUT)) {
       isDefined |= response.definesSetting(key);
       values.addAll(response.recommendedValues(key));
     }
@@ -291,15 +390,15 @@ public final class ConnectCluster {
     return () -> accepts.getNow(true) ? OPTIONAL_TIMEOUT : FirstContact.LOST_TIMEOUT;
   }
 
-  /** A worker lists its connectors without Kafka and without its leader. */
+  /** Returns why a worker does not answer, or an empty string if it does. */
   private String ping(WorkerAddress worker) throws InterruptedException {
-    ConnectClient client = clientOf(List.of(worker));
+    ConnectClient client = clientOf(worker);
     Duration start = Time.SYSTEM.now();
     while (true) {
       Duration attempt = Time.SYSTEM.now();
       try {
         client.retry(
-            Request.get("/connectors"),
+            ConnectClient.PING,
             FirstContact.SHORT_TIMEOUT.minusSeconds(1),
             response -> false,
             reason -> {});
@@ -308,7 +407,7 @@ public final class ConnectCluster {
         Duration now = Time.SYSTEM.now();
         boolean hasTimedOut = now.minus(attempt).compareTo(REQUEST_TIMEOUT) >= 0;
         if (e.isTemporary() && !hasTimedOut) {
-          gateways.add(worker);
+          notReady.add(worker);
         }
         if (!hasTimedOut || now.minus(start).compareTo(contactTimeout()) >= 0) {
           return e.getMessage();
@@ -317,7 +416,7 @@ public final class ConnectCluster {
     }
   }
 
-  /** Returns the listed workers that did not answer at first contact, with the reasons. */
+  /** Returns the listed workers that have not answered yet, with the reasons. */
   public Map<WorkerAddress, String> unreachable() throws InterruptedException {
     if (unreachable == null) {
       contact(new FirstContact());
@@ -328,6 +427,36 @@ public final class ConnectCluster {
       }
     }
     return unreachable;
+  }
+
+  /**
+   * Asks the unreachable workers again, and does not wait for them. One that has answered since an
+   * earlier call no longer counts as unreachable, because it may get tasks.
+   */
+  public void contactAgain() throws InterruptedException {
+    for (WorkerAddress worker : unreachable().keySet()) {
+      Optional<String> failure =
+          pings
+              .computeIfAbsent(worker, each -> new Background<>(() -> pingLater(each)))
+              .poll(Duration.ZERO);
+      if (failure.isPresent()) {
+        pings.remove(worker);
+        if (failure.get().isEmpty()) {
+          recordReturn(Set.of(worker));
+        }
+      }
+    }
+  }
+
+  private String pingLater(WorkerAddress worker) throws InterruptedException {
+    Time.SYSTEM.sleep(PING_INTERVAL);
+    return ping(worker);
+  }
+
+  private void recordReturn(Set<WorkerAddress> workers) {
+    Map<WorkerAddress, String> others = new LinkedHashMap<>(unreachable);
+    others.keySet().removeAll(workers);
+    unreachable = others;
   }
 
   /**
@@ -390,8 +519,16 @@ public final class ConnectCluster {
     apply("PUT", name, "/pause");
   }
 
+  /** A worker does not forward this, and rejects it until it has read its config topic. */
   public void resume(String name) throws InterruptedException {
-    apply("PUT", name, "/resume");
+    Request request = new Request("PUT", connectorPath(name) + "/resume", null);
+    Duration start = Time.SYSTEM.now();
+    RestResponse response = send(request, retryTimeout());
+    while (response.status() == RestResponse.NOT_FOUND && !response.isUnrouted() && exists(name)) {
+      backOff(start, name);
+      response = send(request, retryTimeout());
+    }
+    requireSuccess(request, response);
   }
 
   /** Restarts the instance and the tasks of a connector that have failed. */
@@ -412,7 +549,7 @@ public final class ConnectCluster {
   /** Resets the offsets of a stopped connector. */
   public void resetOffsets(String name) throws InterruptedException {
     awaitLeader(name);
-    apply("DELETE", name, "/offsets");
+    delete(connectorPath(name) + "/offsets", () -> offsets(name).isEmpty());
   }
 
   /** Changes offsets of a stopped source connector. A null offset deletes that of its partition. */
@@ -424,7 +561,12 @@ public final class ConnectCluster {
 
   public void remove(String name) throws InterruptedException {
     awaitLeader(name);
-    apply("DELETE", name, "");
+    delete(connectorPath(name), () -> !connectors().containsKey(name));
+    absentNames.add(name);
+  }
+
+  private ConnectClient clientOf(WorkerAddress worker) {
+    return clients.computeIfAbsent(worker, each -> clientOf(List.of(each)));
   }
 
   /** A client for some of the side's workers. */
@@ -447,14 +589,17 @@ public final class ConnectCluster {
     awaitReadiness(new Request("DELETE", connectorPath(absent), null));
   }
 
-  private void awaitReadiness(Request probe) throws InterruptedException {
+  private RestResponse awaitReadiness(Request probe) throws InterruptedException {
     RestResponse response = send(probe, retryTimeout());
     if (isTemporary(response)) {
-      throw new RsmException(
-          "the workers of %s are not ready: %s".formatted(side.name(), response.error()),
-          true,
-          null);
+      throw notReady(response.error());
     }
+    return response;
+  }
+
+  private RsmException notReady(String reason) {
+    return new RsmException(
+        "the workers of %s are not ready: %s".formatted(side.name(), reason), true, null);
   }
 
   private void apply(String method, String name, String action) throws InterruptedException {
@@ -462,9 +607,17 @@ public final class ConnectCluster {
   }
 
   private void apply(Request request) throws InterruptedException {
+    requireSuccess(request, send(request, retryTimeout()));
+  }
+
+  /**
+   * A request is repeated if its response was lost, so it may find nothing to delete. A gateway's
+   * 404 does not show that.
+   */
+  private void delete(String path, Background.Job<Boolean> isGone) throws InterruptedException {
+    Request request = new Request("DELETE", path, null);
     RestResponse response = send(request, retryTimeout());
-    // A request is repeated if its response was lost, so a DELETE may find nothing to delete.
-    if (response.status() != RestResponse.NOT_FOUND || !request.method().equals("DELETE")) {
+    if (response.status() != RestResponse.NOT_FOUND || (response.isUnrouted() && !isGone.run())) {
       requireSuccess(request, response);
     }
   }
@@ -477,11 +630,15 @@ public final class ConnectCluster {
   private RestResponse checked(Request request, RestResponse response) {
     requireSuccess(request, response);
     if (!response.isObject()) {
-      throw RsmException.fatal(
-          "the response to %s is not Kafka Connect's. Check %s.workers"
-              .formatted(request, side.name()));
+      throw notConnect(request);
     }
     return response;
+  }
+
+  private RsmException notConnect(Request request) {
+    return RsmException.fatal(
+        "the response to %s is not Kafka Connect's. Check %s.workers"
+            .formatted(request, side.name()));
   }
 
   private void requireSuccess(Request request, RestResponse response) {
@@ -509,8 +666,8 @@ public final class ConnectCluster {
     RestResponse response =
         deadline == null ? deliver(request, limit) : deliverWithinDeadline(request);
     if (!anyAnswers()) {
-      // The workers have returned, so the first contact says nothing about them any more.
-      unreachable = Map.of();
+      // Only these addresses were asked, so they have become ready.
+      recordReturn(notReady);
     }
     return response;
   }
@@ -523,8 +680,8 @@ public final class ConnectCluster {
           ? preferring(overHttp(clientOf(addresses)), all)
           : all;
     }
-    // A gateway may still find a worker.
-    addresses.retainAll(gateways);
+    // A worker may still finish its startup, and a gateway may still find one.
+    addresses.retainAll(notReady);
     if (addresses.isEmpty() || !isNeeded) {
       throw noAnswer(String.join("; ", unreachable.values()));
     }

@@ -157,7 +157,18 @@ class TuningTest {
     validationStatus = 404;
     assertThat(settings(LINK, ETCD_SOURCE)).isEqualTo(LINK.settings(ETCD_SOURCE));
     register(tuned, "");
-    assertThat(settings(LINK, ETCD_SOURCE)).containsKeys(COMPRESSION, TIMEOUT);
+    assertThat(settings(LINK, ETCD_SOURCE)).isEqualTo(tuned);
+  }
+
+  @Test
+  void withoutValidationTheQuorumOfOneStaysUnlessTheLinkBecomesByzantine()
+      throws InterruptedException {
+    Map<String, String> tuned = settings(LINK, PICSOU_SINK);
+    registered = Map.of(LINK.name(PICSOU_SINK), Map.of("info", Map.of("config", tuned)));
+    validationStatus = 404;
+    assertThat(settings(LINK, PICSOU_SINK)).isEqualTo(tuned).containsKey(PairLink.ACK_QUORUM);
+    assertThat(settings(Links.with("picsou.sending.r=1"), PICSOU_SINK))
+        .doesNotContainKey(PairLink.ACK_QUORUM);
   }
 
   @Test

@@ -14,6 +14,7 @@ import io.picsou.pair.internal.model.Pair;
 import io.picsou.pair.internal.model.PairLink;
 import io.picsou.pair.internal.model.Side;
 import io.picsou.pair.internal.progress.ProgressOutput;
+import io.picsou.pair.internal.rest.RegisteredConnector;
 import io.picsou.pair.internal.rest.RestSecurity;
 import io.picsou.rsm.etcd.EtcdConfig;
 import java.io.IOException;
@@ -208,6 +209,46 @@ class WorkerCheckTest {
         new ConnectCluster(
             mixed, new RestSecurity(null, null, null, null), ProgressOutput.silent());
     assertThat(quorum(Map.of())).isNull();
+  }
+
+  @Test
+  void aWorkerThatEndsAfterTheFirstContactIsLeftOut() throws InterruptedException {
+    addSecondWorker();
+    assertThat(workers.unreachable()).isEmpty();
+    server.removeContext("/second");
+    server.createContext("/second", HttpExchange::close);
+    assertThat(quorum(Map.of())).isEqualTo("one");
+  }
+
+  @Test
+  void aWorkerWhoseValidationIsHiddenNeitherAddsNorRemovesADefault() throws InterruptedException {
+    addSecondWorker();
+    assertThat(quorum(Map.of())).isNull();
+
+    PairLink link = link(Map.of());
+    ConnectorRole role = ConnectorRole.PICSOU_SINK;
+    Precedents precedents = new Precedents();
+    precedents.expect(
+        List.of(RegisteredConnector.stopped(link.name(role), Map.of(PairLink.ACK_QUORUM, "one"))));
+    assertThat(AcceptedSettings.negotiate(workers, link, role, precedents).settings())
+        .containsKey(PairLink.ACK_QUORUM);
+  }
+
+  /** Its gateway routes only GET requests. */
+  private void addSecondWorker() {
+    server.createContext(
+        "/second",
+        exchange -> {
+          try (exchange) {
+            exchange.sendResponseHeaders(exchange.getRequestMethod().equals("GET") ? 200 : 404, -1);
+          }
+        });
+    String address = side.workers().get(0);
+    workers =
+        new ConnectCluster(
+            new Side("a", Map.of("workers", address + "," + address + "/second")),
+            new RestSecurity(null, null, null, null),
+            ProgressOutput.silent());
   }
 
   @ParameterizedTest
