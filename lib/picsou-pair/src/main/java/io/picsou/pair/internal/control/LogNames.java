@@ -103,7 +103,7 @@ public final class LogNames {
                 from, wasFree ? names.firstFree(from.name(), to, inUse) : begun.orElse(previous));
       }
     } catch (RsmException e) {
-      unreadable.add(from);
+      recordFailure(from, e);
     }
     return starting;
   }
@@ -192,8 +192,18 @@ public final class LogNames {
     try {
       return unreadable.contains(to) ? null : store(link, to).applied(from.name(), to.name());
     } catch (RsmException e) {
-      unreadable.add(to);
+      recordFailure(to, e);
       return null;
+    }
+  }
+
+  /**
+   * If the cluster answered the planner later, that would plan with a name that is only assumed.
+   */
+  private void recordFailure(Side side, RsmException cause) {
+    unreadable.add(side);
+    if (cause.retriable()) {
+      session.etcd(side).recordOutage(cause);
     }
   }
 

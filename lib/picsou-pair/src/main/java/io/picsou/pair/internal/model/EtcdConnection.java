@@ -10,6 +10,7 @@ import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.failover.Liveness;
 import io.picsou.rsm.etcd.internal.failover.Probes;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import java.io.IOException;
@@ -23,8 +24,8 @@ import java.util.Optional;
 
 /**
  * A command's connection to the etcd cluster of one side. It begins with a member that answers. If
- * none does, each request fails at once, so the command waits for the cluster only one time. Not
- * thread-safe.
+ * none does, each request fails at once. So the command waits for the cluster only one time, and no
+ * step runs without what an earlier one has failed to read. Not thread-safe.
  */
 public final class EtcdConnection implements EtcdCaller, AutoCloseable {
   private final Side side;
@@ -32,6 +33,7 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
   private final ProgressOutput out;
   private final List<KvClient> members = new ArrayList<>();
   private final FirstContact.Answers<KvClient> contact;
+  private Duration contactTimeout;
   private volatile boolean isProbing = true;
   private volatile String lastFailure = "no response";
 
@@ -49,7 +51,7 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
    * Contacts all members, and does not wait for them.
    *
    * @param isLost whether the operator has declared the side lost, so that it gets no extra time
-   * @param timeout how long a request may take once the cluster has responded
+   * @param timeout how long a request may take if the cluster accepts connections
    */
   public EtcdConnection(
       Side side, boolean isLost, Duration timeout, FirstContact round, ProgressOutput out) {
@@ -60,12 +62,8 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
     for (int i = 0; i < listed.endpoints().size(); i++) {
       members.add(new KvClient(listed.member(i), FirstContact.SHORT_TIMEOUT.dividedBy(2)));
     }
-    contact =
-        round.ask(
-            members,
-            this::probe,
-            !isLost,
-            () -> isLost ? FirstContact.LOST_TIMEOUT : FirstContact.LONG_TIMEOUT);
+    contactTimeout = isLost ? FirstContact.LOST_TIMEOUT : FirstContact.LONG_TIMEOUT;
+    contact = round.ask(members, this::probe, !isLost, () -> contactTimeout);
   }
 
   /** A refusal is an answer too. The command's own requests will report it. */
@@ -99,7 +97,7 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
           new ArrayList<>(Side.items(end.settings().get(EtcdConfig.ENDPOINTS)));
       try (ProgressOutput.Waiting wait = out.beginWait()) {
         wait.set("etcd of %s to answer".formatted(side.name()));
-        Optional<KvClient> answering = contact.firstAnswering();
+        Optional<KvClient> answering = awaitMember();
         isProbing = false;
         if (answering.isPresent()) {
           Collections.rotate(endpoints, -members.indexOf(answering.get()));
@@ -114,6 +112,25 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
       client = new KvClient(config, FirstContact.LONG_TIMEOUT, timeout);
     }
     return config;
+  }
+
+  /** A cluster that accepts connections may be starting, or electing a leader. */
+  private Optional<KvClient> awaitMember() throws InterruptedException {
+    Optional<KvClient> answering = contact.firstAnswering();
+    if (answering.isEmpty()
+        && timeout.compareTo(contactTimeout) > 0
+        && Liveness.acceptsConnections(side.etcd().addresses())) {
+      contactTimeout = timeout;
+      return contact.firstAnswering();
+    }
+    return answering;
+  }
+
+  /** Fails all later requests, because the command lacks the answer to an earlier one. */
+  public void recordOutage(RsmException cause) {
+    if (outage == null) {
+      outage = EtcdErrors.reason(cause);
+    }
   }
 
   /** Returns the unparsed form of {@link #config}. */
