@@ -125,15 +125,16 @@ final class PairStatusCommand implements Callable<Integer> {
   }
 
   /** Each query needs its own session, because they run concurrently. */
-  private static PairSession open(Pair pair, RestSecurity security) {
-    return new PairSession(pair, security, ProgressOutput.silent(), Duration.ZERO, null);
+  private PairSession open(Pair pair, RestSecurity security) {
+    return new PairSession(
+        pair, security, ProgressOutput.silent(), Duration.ofSeconds(timeoutSeconds), null);
   }
 
   private static PairLink linkFrom(Pair pair, Side source) {
     return PairLink.withNewId(pair, source, pair.other(source), false);
   }
 
-  private static List<Response> askEtcd(Pair pair, RestSecurity security, Side side)
+  private List<Response> askEtcd(Pair pair, RestSecurity security, Side side)
       throws InterruptedException {
     try (PairSession session = open(pair, security)) {
       PairLink link =
@@ -186,7 +187,7 @@ final class PairStatusCommand implements Callable<Integer> {
         .run(Map.of("The etcd clusters", query)).stream().findFirst().orElse(Filling.UNKNOWN);
   }
 
-  private static List<Response> askWorkers(Pair pair, RestSecurity security, Side side)
+  private List<Response> askWorkers(Pair pair, RestSecurity security, Side side)
       throws InterruptedException {
     List<Response> responses = new ArrayList<>();
     try (PairSession session = open(pair, security)) {
@@ -217,10 +218,13 @@ final class PairStatusCommand implements Callable<Integer> {
             .filter(side -> isPrimary(sites.get(side), sites.get(pair.other(side))))
             .toList();
     if (primaries.size() != 1) {
-      problems.add(
-          primaries.isEmpty()
-              ? "No side records a primary. Start the pair, or repeat an interrupted failover."
-              : "Both sides claim to be the primary, which is a split brain.");
+      // A side that does not answer is a problem already, and may have any role.
+      if (sites.size() == 2) {
+        problems.add(
+            primaries.isEmpty()
+                ? "No side records a primary. Start the pair, or repeat an interrupted failover."
+                : "Both sides claim to be the primary, which is a split brain.");
+      }
       return new PairReport(null, null, null, null, null, problems, List.of(), List.of());
     }
     PairLink link = linkFrom(pair, primaries.get(0));

@@ -89,11 +89,13 @@ record Verdict(List<String> problems, List<String> unknown) {
     } else if (connector.tasks().isEmpty()) {
       problems.add("%s has no task.".formatted(name));
     }
+    // Tasks are meant to keep running while the connector's own instance is unassigned or failed.
+    boolean isHalted = connector.state().equals("STOPPED") || connector.state().equals("PAUSED");
     for (Task task : connector.tasks()) {
       String location = "task %d at %s".formatted(task.id(), task.worker());
       if (task.error() != null) {
         problems.add("%s has failed: %s (%s)".formatted(name, task.error(), location));
-      } else if (!task.state().equals(connector.state())) {
+      } else if (task.runs() ? isHalted : !task.state().equals(connector.state())) {
         problems.add("A task of %s is %s (%s).".formatted(name, word(task.state()), location));
       }
     }

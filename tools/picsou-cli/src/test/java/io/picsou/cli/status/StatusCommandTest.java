@@ -23,6 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What the command makes of a worker's answers, in the form that Connect's REST interface has. */
@@ -32,6 +33,7 @@ class StatusCommandTest {
   private HttpServer worker;
   private String authorization;
   private boolean askedForOffsets;
+  private String connectorState = "RUNNING";
 
   @BeforeEach
   void start() throws IOException {
@@ -75,7 +77,7 @@ class StatusCommandTest {
                 "name",
                 name,
                 "connector",
-                Map.of("state", "RUNNING", "worker_id", "w0:8083"),
+                Map.of("state", connectorState, "worker_id", "w0:8083"),
                 "tasks",
                 tasks)));
     offsets.put(name, List.of(committed));
@@ -161,6 +163,15 @@ class StatusCommandTest {
     connector("ours", kind, List.of(task(0, "FAILED")));
 
     assertThat(status(1, address())).contains("A task of ours is failed (task 0 at w0:8083).");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"UNASSIGNED, false", "FAILED, false", "PAUSED, true", "STOPPED, true"})
+  void aRunningTaskIsAProblemOnlyIfItShouldNotRun(String state, boolean isProblem) {
+    connectorState = state;
+    connector("ours", "EtcdSource", List.of(task(0, "RUNNING")));
+
+    assertThat(status(1, address()).contains("A task of ours is running")).isEqualTo(isProblem);
   }
 
   @Test
