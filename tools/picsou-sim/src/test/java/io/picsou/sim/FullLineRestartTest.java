@@ -129,6 +129,14 @@ class FullLineRestartTest {
   }
 
   @Test
+  void aReceiverThatWasSlowBeforeItsRestartGetsNoPriority() {
+    SteadyLoad link =
+        fullLine(90).with(new Fault.SlowNode(receiver(2), SECOND, 1_200)).down(receiver(2), 50, 51);
+
+    assertThat(link.run().lowestSpeed(0, 50, 85)).isGreaterThan(NORMAL_SHARE);
+  }
+
+  @Test
   void aCrashLoopDoesNotRenewThePriority() {
     SteadyLoad link = fullLine(110).down(receiver(2), 5, 20);
     for (int crash = 35; crash < 100; crash += 20) {

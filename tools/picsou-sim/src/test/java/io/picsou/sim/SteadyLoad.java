@@ -46,6 +46,7 @@ final class SteadyLoad {
   private LinkOptions options = LinkOptions.defaults();
   private int entryBytes = 10_000;
   private long syncNanos = 10 * MILLIS;
+  private long nicBits = NetworkOptions.UNLIMITED;
 
   /** The lag of each receiver in seconds, at each step. */
   private final List<double[]> lags = new ArrayList<>();
@@ -96,6 +97,12 @@ final class SteadyLoad {
     return this;
   }
 
+  /** Limits the bandwidth by each replica's NIC instead of by the paths. */
+  SteadyLoad nicBits(long bits) {
+    nicBits = bits;
+    return this;
+  }
+
   SteadyLoad with(Fault fault) {
     faults.add(fault);
     return this;
@@ -110,7 +117,7 @@ final class SteadyLoad {
     long pairBits = (long) (8 * CAPACITY_BYTES / link.sending().size() / link.receiving().size());
     NetworkOptions network =
         new NetworkOptions(
-            new NetworkOptions.Rates(NetworkOptions.UNLIMITED, pairBits, 1 << 26),
+            new NetworkOptions.Rates(nicBits, pairBits, 1 << 26),
             new NetworkOptions.Delays(MILLIS / 5, 30 * MILLIS, MILLIS, false),
             NetworkOptions.Chances.FAIR,
             new NetworkOptions.Cpu(1_000, 1));
@@ -125,9 +132,10 @@ final class SteadyLoad {
                     new Workload.Burst(step * STEP_NANOS, committed(step + 1) - committed(step)))
             .toList();
     Workload workload = new Workload(bursts, entryBytes, entryBytes);
+    Profile profile = nicBits == NetworkOptions.UNLIMITED ? Profile.SLOW_LINES : Profile.SLOW_NICS;
     outcome =
         Simulation.run(
-            new Scenario(1, Profile.SLOW_LINES, setup, workload, faults, seconds * SECOND),
+            new Scenario(1, profile, setup, workload, faults, seconds * SECOND),
             history ->
                 bursts.forEach(
                     burst -> history.events().at(burst.atNanos(), () -> sample(history))));

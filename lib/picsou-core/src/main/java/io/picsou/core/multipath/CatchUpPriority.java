@@ -2,9 +2,9 @@ package io.picsou.core.multipath;
 
 /**
  * Limits the rate of new entries while one receiver catches up after a short outage
- * (docs/protocol.md, section 7). On a full line, that receiver would otherwise never gain on the
- * quorum. The limit advances with time alone, so the receiver cannot stop the quorum. Not
- * thread-safe.
+ * (docs/protocol.md, section 7). On a saturated link, that receiver would otherwise never gain on
+ * the quorum. A sender without a backlog gives no priority, because its quorum is current. The
+ * limit advances with time alone, so the receiver cannot stop the quorum. Not thread-safe.
  *
  * <p>All rates are relative to the <i>normal rate</i>: the entries that have crossed since the
  * receiver was last up to date, divided by that time.
@@ -15,6 +15,9 @@ final class CatchUpPriority {
 
   /** A catch-up gets priority if it has gained too little without it in a period of this length. */
   static final long TRIAL_NANOS = 3_000_000_000L;
+
+  /** A receiver that lags for longer than this while it is connected is slow. */
+  static final long SLOW_NANOS = 5_000_000_000L;
 
   /** The share of the normal rate that new entries keep. */
   static final double NEW_SHARE = 0.25;
@@ -55,7 +58,7 @@ final class CatchUpPriority {
 
   private State state = State.NONE;
 
-  /** When the receiver was last up to date, or null if this sender has never seen that. */
+  /** When the receiver was last up to date, or null if it never was, or is slow. */
   private Sample upToDate;
 
   /** The start of the current trial or priority. */
@@ -64,12 +67,23 @@ final class CatchUpPriority {
   /** The normal rate in entries per nanosecond. */
   private double rate;
 
+  /** For how much of the current trial the sender has had a backlog. */
+  private long backlogNanos;
+
+  private long updatedAtNanos;
   private long cooldownEndNanos = Long.MIN_VALUE;
 
   /** Records that the receiver lacks no overdue entry. */
   void onUpToDate(long highest, long nowNanos) {
     end(nowNanos);
     upToDate = new Sample(highest, highest, nowNanos);
+  }
+
+  /** Records that the receiver lacks an overdue entry. Only an outage excuses that. */
+  void onLagging(long nowNanos) {
+    if (state == State.NONE && upToDate != null && nowNanos - upToDate.nanos() > SLOW_NANOS) {
+      upToDate = null;
+    }
   }
 
   void onDisconnected(long nowNanos) {
@@ -82,13 +96,16 @@ final class CatchUpPriority {
    *
    * @param highest the highest entry that has reached the receiving cluster, ignoring gaps
    * @param received how many entries the receiver has, in any order
+   * @param backlog whether the log has new entries that this sender has no room for
    */
-  void update(long highest, long received, long nowNanos) {
+  void update(long highest, long received, boolean backlog, long nowNanos) {
+    backlogNanos += backlog ? nowNanos - updatedAtNanos : 0;
+    updatedAtNanos = nowNanos;
     Sample now = new Sample(highest, received, nowNanos);
     if (state == State.DISCONNECTED) {
       rate = now.rateSince(upToDate);
       state = rate > 0 && nowNanos >= cooldownEndNanos ? State.TRIAL : State.NONE;
-      start = now;
+      startPeriod(now);
     } else if (state == State.TRIAL) {
       updateTrial(now);
     } else if (state == State.GRANTED && !hasGained(now, GRACE_NANOS)) {
@@ -97,17 +114,25 @@ final class CatchUpPriority {
   }
 
   private void updateTrial(Sample now) {
+    long elapsedNanos = now.nanos() - start.nanos();
     if (hasGained(now, 0)) {
-      start = now;
-    } else if (now.nanos() - start.nanos() >= TRIAL_NANOS) {
+      startPeriod(now);
+    } else if (elapsedNanos >= TRIAL_NANOS) {
+      // A burst causes a short backlog even if there is spare bandwidth.
+      boolean isSaturated = backlogNanos > elapsedNanos / 2;
       // If it has received nothing at all, bandwidth is not what it lacks.
-      if (now.received() > start.received() && now.lag() <= rate * MAX_LAG_NANOS) {
+      if (isSaturated && now.received() > start.received() && now.lag() <= rate * MAX_LAG_NANOS) {
         state = State.GRANTED;
         // The link may have been idle or stopped for most of the outage.
         rate = Math.max(rate, now.rateSince(start));
       }
-      start = now;
+      startPeriod(now);
     }
+  }
+
+  private void startPeriod(Sample now) {
+    start = now;
+    backlogNanos = 0;
   }
 
   private boolean hasGained(Sample now, long graceNanos) {

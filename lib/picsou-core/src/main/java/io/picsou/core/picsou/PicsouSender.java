@@ -197,7 +197,11 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
 
   @Override
   public SenderStatus status(long nowNanos) {
-    return new SenderStatus(stripeVersion, paths.status(nowNanos), dispatcher.avoidedSenders());
+    return new SenderStatus(
+        stripeVersion,
+        paths.status(nowNanos),
+        dispatcher.avoidedSenders(),
+        catchUps.prioritizedReceivers());
   }
 
   @Override
@@ -226,6 +230,7 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
             || paths.isFull()
             || catchUps.delays(run, nowNanos)
             || isPaused();
+    catchUps.setBacklog(offerRefused);
     if (offerRefused) {
       return false;
     }

@@ -12,6 +12,7 @@ class CatchUpPriorityTest {
   private long now = -77 * SECOND;
   private long highest;
   private long received;
+  private boolean backlog = true;
 
   @Test
   void newEntriesKeepAQuarterOfTheirRateUntilTheReceiverIsUpToDate() {
@@ -58,6 +59,35 @@ class CatchUpPriorityTest {
   }
 
   @Test
+  void aReceiverThatWasSlowBeforeItsOutageGetsNone() {
+    priority.onUpToDate(highest, now);
+    isGrantedAfter(10, 100, 70);
+    priority.onLagging(now);
+    priority.onDisconnected(now);
+
+    assertThat(isGrantedAfter(10, 70, 30)).isFalse();
+  }
+
+  @Test
+  void aMomentOfLagBeforeTheOutageDoesNotMatter() {
+    priority.onUpToDate(highest, now);
+    isGrantedAfter(2, 100, 0);
+    priority.onLagging(now);
+    priority.onDisconnected(now);
+
+    assertThat(isGrantedAfter(4, 70, 30)).isTrue();
+  }
+
+  @Test
+  void aSenderWhoseBacklogComesInBurstsGivesNone() {
+    outage(15);
+    for (int second = 0; second < 30; second++) {
+      backlog = second % 3 == 0;
+      assertThat(isGrantedAfter(1, 100, 70)).isFalse();
+    }
+  }
+
+  @Test
   void aReceiverThatStallsLosesIt() {
     outage(15);
     assertThat(isGrantedAfter(3, 70, 30)).isTrue();
@@ -81,7 +111,7 @@ class CatchUpPriorityTest {
     priority.onDisconnected(now);
     now += seconds * SECOND;
     highest += seconds * 100L;
-    priority.update(highest, received, now);
+    priority.update(highest, received, backlog, now);
   }
 
   private boolean isGrantedAfter(int seconds, int quorumRate, int receiverRate) {
@@ -89,7 +119,7 @@ class CatchUpPriorityTest {
       now += SECOND;
       highest += quorumRate;
       received += receiverRate;
-      priority.update(highest, received, now);
+      priority.update(highest, received, backlog, now);
     }
     return priority.isGranted();
   }

@@ -106,6 +106,7 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
         sender::status,
         identity.link().receiving().size(),
         change -> LOG.info("{} of link {} {}", identity.self(), identity.link().id(), change),
+        change -> LOG.warn("{} of link {} {}", identity.self(), identity.link().id(), change),
         System.nanoTime());
   }
 

@@ -21,25 +21,32 @@ final class PathMonitor {
   static final long MAX_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   /** The component names are metric names. */
-  record SenderMetrics(int stripeVersion, int sendersAvoided) {}
+  record SenderMetrics(int stripeVersion, int sendersAvoided, int receiversPrioritized) {}
 
   /** The component names are metric names. */
   record PathMetrics(long roundTripMicros, long windowBytes, long bytesInFlight, int avoided) {}
 
   private final LongFunction<SenderStatus> source;
   private final Consumer<String> log;
+  private final Consumer<String> warnings;
   private long sampledAtNanos;
   private volatile SenderStatus status;
 
   PathMonitor(
-      LongFunction<SenderStatus> source, int receivers, Consumer<String> log, long nowNanos) {
+      LongFunction<SenderStatus> source,
+      int receivers,
+      Consumer<String> log,
+      Consumer<String> warnings,
+      long nowNanos) {
     this.source = source;
     this.log = log;
+    this.warnings = warnings;
     this.sampledAtNanos = nowNanos - MIN_INTERVAL_NANOS;
     this.status =
         new SenderStatus(
             MultipathSender.STRIPE_VERSION,
             Collections.nCopies(receivers, new PathStatus(0, 0, 0, false)),
+            List.of(),
             List.of());
   }
 
@@ -55,6 +62,7 @@ final class PathMonitor {
     }
     logChanges("the path to receiver ", avoidedPaths(status), avoidedPaths(next));
     logChanges("sender ", status.avoidedSenders(), next.avoidedSenders());
+    logPriorities(status.prioritizedReceivers(), next.prioritizedReceivers());
     status = next;
     boolean settled =
         next.avoidedSenders().isEmpty()
@@ -71,6 +79,19 @@ final class PathMonitor {
         .forEach(id -> log.accept("no longer avoids " + what + id));
   }
 
+  private void logPriorities(List<Integer> before, List<Integer> after) {
+    after.stream()
+        .filter(id -> !before.contains(id))
+        .forEach(
+            id ->
+                warnings.accept(
+                    "limits new entries to a quarter of their rate while receiver %d catches up, because the link is saturated"
+                        .formatted(id)));
+    before.stream()
+        .filter(id -> !after.contains(id))
+        .forEach(id -> log.accept("no longer limits new entries for receiver " + id));
+  }
+
   private static List<Integer> avoidedPaths(SenderStatus sample) {
     List<PathStatus> paths = sample.paths();
     return IntStream.range(0, paths.size()).filter(id -> paths.get(id).avoided()).boxed().toList();
@@ -78,7 +99,10 @@ final class PathMonitor {
 
   SenderMetrics senderMetrics() {
     SenderStatus latest = status;
-    return new SenderMetrics(latest.stripeVersion(), latest.avoidedSenders().size());
+    return new SenderMetrics(
+        latest.stripeVersion(),
+        latest.avoidedSenders().size(),
+        latest.prioritizedReceivers().size());
   }
 
   PathMetrics pathMetrics(int receiver) {
