@@ -205,7 +205,7 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     for (Evidence next = core.pollEvidence(); next != null; next = core.pollEvidence()) {
       report(next, "entry " + next.sequence());
     }
-    network.differences().onDispute(dispute());
+    network.admission().differences().onDispute(dispute());
     application.publish();
     counters = network.counters(evidence);
     long untilSample = paths == null ? Long.MAX_VALUE : paths.sample(nowNanos);
@@ -223,8 +223,9 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
    */
   Dispute dispute() {
     Dispute found = core instanceof PicsouReceiver receiver ? receiver.dispute() : null;
-    return found == null || (found.isReplacement() && network.fingerprint().length() == 0)
-        ? network.tie()
+    return found == null
+            || (found.isReplacement() && network.admission().fingerprint().length() == 0)
+        ? network.admission().tie()
         : found;
   }
 
@@ -275,7 +276,7 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   @Override
   public void report(Evidence found, String detail) {
     evidence++;
-    if (!network.differences().onEvidence(found)
+    if (!network.admission().differences().onEvidence(found)
         && reported.add(found.peer() + " " + found.rule())) {
       LOG.warn(
           "evidence against {}: {} ({}); further occurrences are only counted",
@@ -320,7 +321,8 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     List<Supplier<? extends Record>> all = new ArrayList<>(own);
     all.add(network::compressionMetrics);
     all.add(() -> new Security(network.identity().options().tls() == null ? 0 : 1));
-    return new EndpointMetrics(network.identity(), network.remotes(), paths, network.differences())
+    return new EndpointMetrics(
+            network.identity(), network.remotes(), paths, network.admission().differences())
         .with(all);
   }
 

@@ -137,7 +137,7 @@ public class ReceiverEndpoint implements AutoCloseable {
 
   /** Returns the fingerprint of the log that all entries polled so far belong to. */
   public LogFingerprint fingerprint() {
-    return loop.network().fingerprint();
+    return loop.network().admission().fingerprint();
   }
 
   /** Returns the port on which the endpoint listens. */

@@ -311,13 +311,14 @@ public class SenderEndpoint implements AutoCloseable {
   private final class Feed implements EndpointLoop.Application {
     @Override
     public boolean exchange(long nowNanos) {
-      loop.network().announce(fingerprint);
+      loop.network().admission().announce(fingerprint);
       if (!loop.network().reachable(quackStake)) {
         return false;
       }
       for (int i = 0; i < MAX_FRAMES_PER_CYCLE && !loop.network().congested(nowNanos); i++) {
         Frame run = offers.peek();
         loop.network()
+            .admission()
             .announce(fingerprint); // It may have grown just before this frame was queued.
         if (run == null || !core.offer(run, nowNanos)) {
           return false;

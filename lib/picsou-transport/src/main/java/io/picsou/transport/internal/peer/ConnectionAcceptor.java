@@ -113,7 +113,7 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
       refusal = conflict(HandshakeValidator.peer(hello), hello.getIncarnation(), nowNanos);
     }
     if (refusal == null) {
-      refusal = network.admit(hello, nowNanos);
+      refusal = network.admission().admit(hello, nowNanos);
     }
     if (refusal == null) {
       accept(session, hello, nowNanos);

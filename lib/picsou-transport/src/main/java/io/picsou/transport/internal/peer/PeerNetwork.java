@@ -13,11 +13,8 @@ import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
-import io.picsou.core.protocol.internal.Dispute;
 import io.picsou.core.protocol.internal.MultipathSender;
 import io.picsou.core.strategy.Strategy;
-import io.picsou.core.vouch.FingerprintTally;
-import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.transport.NetworkCounters;
 import io.picsou.transport.Wire;
 import io.picsou.transport.internal.address.Destination;
@@ -28,7 +25,6 @@ import io.picsou.transport.internal.codec.BatchCodec;
 import io.picsou.transport.internal.config.LinkKeys;
 import io.picsou.transport.internal.grpc.ArrivalMonitor;
 import io.picsou.transport.internal.handshake.EndpointIdentity;
-import io.picsou.transport.internal.handshake.FingerprintField;
 import io.picsou.transport.internal.handshake.HandshakeValidator;
 import io.picsou.transport.internal.loop.Driver;
 import io.picsou.transport.settings.HostPorts;
@@ -45,7 +41,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The connections and send queues of one endpoint. It routes the core's messages to peers, passes
- * received messages to a {@link Listener}, and applies backpressure when receivers are slow.
+ * received messages to a {@link Listener}, and applies backpressure when receivers are slow. Its
+ * {@link SenderAdmission} decides which senders it listens to.
  *
  * <p>Each pair of peers shares one stream: a sender dials every receiver, and of two receivers the
  * one with the higher ID dials. Only the driver thread may use this class, unless a method says
@@ -57,9 +54,6 @@ public final class PeerNetwork {
 
   /** The minimum time between two reports that a sender's entries are arriving. */
   static final long ARRIVING_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /** For how many connect timeouts a minority of senders waits for the others' fingerprints. */
-  private static final int MAJORITY_TIMEOUTS = 3;
 
   /** Receives the messages and events of all peers. */
   public interface Listener {
@@ -103,20 +97,10 @@ public final class PeerNetwork {
   private final List<Dialer> dialers = new ArrayList<>();
   private final ArrayDeque<DeferredBatch> deferred = new ArrayDeque<>();
 
-  /** The batches of senders that wait for a decision about their fingerprints. */
-  private final Map<PeerSession, List<PeerSession.Inbound>> undecided = new LinkedHashMap<>();
-
   private final ProofVerifier proofs;
   private final LinkCompression compression;
-  private final FingerprintTally fingerprints;
-  private final LogDifferences differences;
+  private final SenderAdmission admission;
   private ConnectionAcceptor acceptor;
-
-  /** The fingerprint of the log that this endpoint sends or delivers. */
-  private volatile LogFingerprint fingerprint = LogFingerprint.UNKNOWN;
-
-  /** The adopted fingerprint with which the connected senders were last compared. */
-  private LogFingerprint followed = LogFingerprint.UNKNOWN;
 
   /**
    * The end of the grace period after the start, during which messages are queued for peers that
@@ -152,9 +136,7 @@ public final class PeerNetwork {
     this.validator = new HandshakeValidator(identity);
     this.proofs = proofs(identity);
     this.compression = new LinkCompression(identity, nowNanos);
-    this.fingerprints =
-        new FingerprintTally(identity.link(), MAJORITY_TIMEOUTS * connectTimeoutNanos);
-    this.differences = new LogDifferences(identity.link());
+    this.admission = new SenderAdmission(identity, remotes);
     this.driver = driver;
     this.listener = listener;
     OutboxPool pool = new OutboxPool(identity.options().link().sendWindowBytes());
@@ -244,7 +226,7 @@ public final class PeerNetwork {
   void connected(RemotePeer remote, PeerSession session, Wire.Hello hello, long nowNanos) {
     compression.negotiate(session, hello);
     if (!remote.isIncarnation(hello.getIncarnation())) {
-      differences.onRestart(remote.peer());
+      admission.differences().onRestart(remote.peer());
     }
     remote.connected(session, hello);
     connections++;
@@ -257,9 +239,7 @@ public final class PeerNetwork {
     boolean wasConnected = remote.session() != null;
     remote.disconnected(reason, misconfigured, nowNanos);
     if (wasConnected) {
-      if (remote.peer().side() == Side.SENDING) {
-        fingerprints.onDisconnected(remote.peer().replica(), nowNanos);
-      }
+      admission.onDisconnected(remote.peer(), nowNanos);
       propagateStripeVersion(remote, nowNanos);
       listener.disconnected(remote.peer(), nowNanos);
     }
@@ -268,72 +248,11 @@ public final class PeerNetwork {
   /** Returns the batch with which a receiver answers the hello of a caller. */
   Wire.Batch helloReply() {
     Wire.Hello.Builder hello = identity.hello().toBuilder().setStripeVersion(stripeVersion);
-    return withFingerprint(Wire.Batch.newBuilder().setHello(hello).build());
+    return admission.withFingerprint(Wire.Batch.newBuilder().setHello(hello).build());
   }
 
-  /** Adds this endpoint's fingerprint to the hello of a batch. */
-  Wire.Batch withFingerprint(Wire.Batch hello) {
-    Wire.Batch.Builder batch = hello.toBuilder();
-    batch.getHelloBuilder().setUnknownFields(FingerprintField.of(fingerprint));
-    return batch.build();
-  }
-
-  /** Returns the status with which to refuse a valid hello because of its log, or null. */
-  Status admit(Wire.Hello hello, long nowNanos) {
-    return admit(HandshakeValidator.peer(hello), FingerprintField.read(hello), nowNanos);
-  }
-
-  private Status admit(Peer peer, LogFingerprint theirs, long nowNanos) {
-    if (identity.self().side() == Side.SENDING) {
-      return null;
-    }
-    if (fingerprints.admit(peer, theirs, nowNanos)) {
-      announce(fingerprints.adopted());
-      return null;
-    }
-    return refuse(peer, theirs);
-  }
-
-  /** Returns the status with which to end a connection at this batch, or null. */
-  private Status refusal(Peer peer, PeerSession.Inbound batch, long nowNanos) {
-    Status refusal = admit(peer, batch.fingerprint(), nowNanos);
-    return refusal == null && isRejected(peer)
-        ? refuse(peer, fingerprints.announcedBy(peer))
-        : refusal;
-  }
-
-  private boolean isRejected(Peer peer) {
-    return peer.side() == Side.SENDING && fingerprints.isRejected(peer.replica());
-  }
-
-  private Status refuse(Peer peer, LogFingerprint theirs) {
-    return Status.FAILED_PRECONDITION.withDescription(
-        differences.onRefused(
-            peer, fingerprint.differsWithin(theirs), fingerprint.describeDifference(theirs)));
-  }
-
-  /** Sets the fingerprint of this endpoint's log, and sends it to all receivers if it has grown. */
-  public void announce(LogFingerprint own) {
-    if (!own.equals(fingerprint)) {
-      fingerprint = own;
-      remotes.values().stream()
-          .filter(remote -> remote.peer().side() == Side.RECEIVING)
-          .forEach(remote -> remote.announce(own));
-    }
-  }
-
-  /** Any thread may call this. */
-  public LogFingerprint fingerprint() {
-    return fingerprint;
-  }
-
-  /** Returns the senders that wait because their fingerprints contradict each other, or null. */
-  public Dispute tie() {
-    return fingerprints.tie();
-  }
-
-  public LogDifferences differences() {
-    return differences;
+  public SenderAdmission admission() {
+    return admission;
   }
 
   /** Senders must agree on stripes but have no connections to each other, so receivers relay. */
@@ -377,7 +296,7 @@ public final class PeerNetwork {
    */
   void received(PeerSession from, PeerSession.Inbound batch, long nowNanos) {
     RemotePeer remote = currentPeerOf(from);
-    Status refusal = remote == null ? null : refusal(remote.peer(), batch, nowNanos);
+    Status refusal = remote == null ? null : admission.admit(remote.peer(), batch, nowNanos);
     if (refusal != null) {
       from.abort(refusal, nowNanos);
     } else if (remote != null) {
@@ -390,23 +309,13 @@ public final class PeerNetwork {
         propagateStripeVersion(remote, nowNanos);
       }
       if (from.peer().side() == Side.SENDING) {
-        onSenderBatch(from, batch, nowNanos);
+        if (!admission.hold(from, batch)) {
+          processOrDefer(from, batch, nowNanos);
+        }
         return;
       }
     }
     process(from, batch, nowNanos);
-  }
-
-  private void onSenderBatch(PeerSession from, PeerSession.Inbound batch, long nowNanos) {
-    int sender = from.peer().replica();
-    if (batch.hasEntries()) {
-      fingerprints.onEntries(sender);
-    }
-    if (undecided.containsKey(from) || fingerprints.mustWait(sender)) {
-      undecided.computeIfAbsent(from, session -> new ArrayList<>()).add(batch);
-    } else {
-      processOrDefer(from, batch, nowNanos);
-    }
   }
 
   private void processOrDefer(PeerSession from, PeerSession.Inbound batch, long nowNanos) {
@@ -414,26 +323,6 @@ public final class PeerNetwork {
       deferred.add(new DeferredBatch(from, batch));
     } else {
       process(from, batch, nowNanos);
-    }
-  }
-
-  /** Disconnects the senders of other logs, and handles the batches that have waited for that. */
-  private void followFingerprints(long nowNanos) {
-    fingerprints.tick(nowNanos);
-    if (!fingerprints.adopted().equals(followed)) {
-      followed = fingerprints.adopted();
-      announce(followed);
-      for (RemotePeer remote : remotes.values()) {
-        if (remote.session() != null && isRejected(remote.peer())) {
-          Status refusal = refuse(remote.peer(), fingerprints.announcedBy(remote.peer()));
-          remote.session().abort(refusal, nowNanos);
-        }
-      }
-    }
-    for (PeerSession session : List.copyOf(undecided.keySet())) {
-      if (currentPeerOf(session) == null || !fingerprints.mustWait(session.peer().replica())) {
-        undecided.remove(session).forEach(batch -> processOrDefer(session, batch, nowNanos));
-      }
     }
   }
 
@@ -578,7 +467,7 @@ public final class PeerNetwork {
 
   /** Runs the timers for dialing, handshakes, waiting batches and the grace period. */
   public void run(long nowNanos) {
-    followFingerprints(nowNanos);
+    admission.run(nowNanos, (session, batch) -> processOrDefer(session, batch, nowNanos));
     if (!deferred.isEmpty() && nowNanos - reportDeferredNanos >= 0) {
       reportDeferredNanos = nowNanos + ARRIVING_NANOS;
       for (DeferredBatch each : deferred) {
@@ -638,7 +527,7 @@ public final class PeerNetwork {
   /** Returns the nanoseconds until the next timer is due. */
   public long idleNanos(long nowNanos) {
     long idle = inGracePeriod ? until(graceEndNanos, nowNanos) : Long.MAX_VALUE;
-    idle = Math.min(idle, until(fingerprints.deadlineNanos(), nowNanos));
+    idle = Math.min(idle, until(admission.deadlineNanos(), nowNanos));
     if (!deferred.isEmpty()) {
       idle = Math.min(idle, until(reportDeferredNanos, nowNanos));
     }
