@@ -106,6 +106,10 @@ class DifferingLogsIT {
             () -> assertThat((String) metrics(sender).get("Difference")).contains(parts));
   }
 
+  private void awaitWaitReason(String part) {
+    Loopback.await().untilAsserted(() -> assertThat(receiver.waitReason()).contains(part));
+  }
+
   private void awaitDelivered(List<String> expected) {
     Loopback.await().untilAsserted(() -> assertThat(delivered()).isEqualTo(expected));
   }
@@ -137,9 +141,11 @@ class DifferingLogsIT {
 
     awaitDifference(1, "has stopped at entry 700", "sender 1 and sender 2");
     awaitDelivered(LOG.subList(0, 699));
+    awaitWaitReason("entries up to 3000, but delivery stands at 699");
 
     send(open(0), LOG);
     awaitDelivered(LOG);
+    assertThat(receiver.waitReason()).isNull();
     awaitDifference(1, "outvoted");
     assertThat(metrics(2)).containsEntry("DifferingEntry", 0L);
   }
@@ -218,6 +224,21 @@ class DifferingLogsIT {
     awaitDelivered(LOG);
     awaitDifference(1, "is refused");
     assertThat(receiver.fingerprint()).isEqualTo(fingerprint(LOG));
+  }
+
+  @Test
+  void withoutAVoteASingleSenderIsReportedAsHeldUntilASecondOneAgrees() throws Exception {
+    startReceiver(0);
+    send(open(0), LOG);
+
+    awaitWaitReason("until a majority of the senders");
+    assertThat(receiver.metrics().get(0).values()).containsEntry("SendersHeld", 1L);
+    assertThat(delivered()).isEmpty();
+
+    send(open(1), LOG);
+    awaitDelivered(LOG);
+    Loopback.await().until(() -> receiver.waitReason() == null);
+    assertThat(receiver.metrics().get(0).values()).containsEntry("SendersHeld", 0L);
   }
 
   @Tag("slow")

@@ -106,14 +106,17 @@ public final class PicsouSourceTask extends ReplicaSourceTask {
   }
 
   /**
-   * Reports an outage only until the first sender connects, because senders may exit when they are
-   * done.
+   * Reports an outage until the first sender connects, and while the link holds entries back. A
+   * sender that has disconnected is no outage, because senders may exit when they are done.
    */
   @Override
   public String outage() {
     Receiver current = receiver;
-    return current == null || current.hasMetSender()
-        ? null
+    if (current == null) {
+      return null;
+    }
+    return current.hasMetSender()
+        ? current.waitReason()
         : "no sender of link " + link.link().id() + " has connected yet";
   }
 

@@ -11,6 +11,7 @@ final class FakeReceiver implements Receiver {
   long durable;
   boolean closed;
   boolean hasMetSender;
+  String waitReason;
   Throwable failure;
 
   @Override
@@ -29,6 +30,11 @@ final class FakeReceiver implements Receiver {
   @Override
   public boolean hasMetSender() {
     return hasMetSender;
+  }
+
+  @Override
+  public String waitReason() {
+    return waitReason;
   }
 
   @Override

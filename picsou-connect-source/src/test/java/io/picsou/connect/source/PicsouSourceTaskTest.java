@@ -74,6 +74,16 @@ class PicsouSourceTaskTest {
   }
 
   @Test
+  void entriesThatTheLinkHoldsBackAreNoIdleLog() throws Exception {
+    PicsouSourceTask task = started(new StoredOffsets(), Map.of());
+    receiver.hasMetSender = true;
+    receiver.waitReason = "the receiver waits";
+
+    assertThat(task.poll()).isNull();
+    assertThat(task.outage()).isEqualTo("the receiver waits");
+  }
+
+  @Test
   void resumesAfterTheStoredOffset() throws Exception {
     // Connect's JSON offsets come back as the smallest type that fits.
     StoredOffsets stored = new StoredOffsets().with("a", Map.of("seq", 41));

@@ -77,6 +77,9 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
   /** Whether the last call of {@link #offer} was refused. */
   private boolean offerRefused;
 
+  /** The end of the frame that waits to be offered again, or 0. Probes report it. */
+  private long refusedUpTo;
+
   /** When acknowledgments last showed progress. */
   private long progressAtNanos;
 
@@ -231,7 +234,10 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
             || catchUps.delays(run, nowNanos)
             || isPaused();
     catchUps.setBacklog(offerRefused);
+    refusedUpTo = offerRefused && !waitingAtGap ? run.last() : 0;
     if (offerRefused) {
+      // Even if all earlier entries are QUACKed, receivers must learn that the log is not idle.
+      probes.onOffered(nowNanos, paths.timeoutNanos());
       return false;
     }
     dispatch(run);
@@ -392,14 +398,15 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
   @Override
   protected Message.Probe probeFor(int receiver) {
     long firstMissing = receivers[receiver].ack().held() + 1;
+    long last = Math.max(offered(), refusedUpTo);
     boolean unavailable = gaps.isUnavailable(firstMissing);
     // With Byzantine replicas the snapshot starts are always listed, because one sender's copy of
     // an entry may lack vouchers.
     if (!unavailable && !link.toleratesByzantine()) {
-      return super.probeFor(receiver);
+      return new Message.Probe(quacked(), last);
     }
     return new Message.Probe(
-        quacked(), offered(), unavailable ? firstMissing : 0, gaps.startsAfter(firstMissing));
+        quacked(), last, unavailable ? firstMissing : 0, gaps.startsAfter(firstMissing));
   }
 
   @Override

@@ -20,7 +20,8 @@ public sealed interface Message {
    *
    * @param quacked the sender's QUACK: a quorum of receivers has acknowledged all entries up to
    *     this one
-   * @param offered the highest sequence number in the sender's log so far
+   * @param offered the highest sequence number in the sender's log so far, which may include
+   *     entries that it holds back
    * @param unavailable an entry that this receiver lacks and the sender can no longer supply, or 0
    * @param snapshotStarts the entries at which a snapshot starts, in order, from which the receiver
    *     could resume. They come after its first missing entry, and the sender can supply them. The

@@ -72,6 +72,15 @@ class SenderRecoveryTest {
   }
 
   @Test
+  void probesReportEntriesThatAreHeldBack() {
+    start(Fixtures.link(1, 3), LinkOptions.defaults());
+    assertThat(offer(2_000, 1_000)).isTrue();
+    assertThat(offer(5, 1_000)).isFalse();
+
+    assertThat(sender.probeFor(0).offered()).isEqualTo(2_005);
+  }
+
+  @Test
   void aLostPieceTakesAnotherPathOnlyAfterEnoughComplaints() {
     Cluster receiving = Fixtures.cluster("B", 4, new Thresholds(1, 1));
     start(new Link("link", Fixtures.cluster("A", 1), receiving), LinkOptions.defaults());

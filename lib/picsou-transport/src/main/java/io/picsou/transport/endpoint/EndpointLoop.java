@@ -7,6 +7,7 @@ import io.picsou.core.cluster.Link;
 import io.picsou.core.picsou.PicsouReceiver;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Evidence;
+import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Protocol;
 import io.picsou.core.protocol.Side;
@@ -75,6 +76,9 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   /** Null unless this is a sender of the PICSOU strategy. */
   private final PathMonitor paths;
 
+  /** Only a receiver of the PICSOU strategy fills this. */
+  private final ReportedEntries reportedEntries;
+
   private final Set<String> reported = new HashSet<>();
   private Application application;
   private Server server;
@@ -86,6 +90,7 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     this.core = core;
     this.limiter = limiter(identity);
     this.paths = core instanceof MultipathSender sender ? pathMonitor(identity, sender) : null;
+    this.reportedEntries = new ReportedEntries(identity.link().sending());
     this.vouches = identity.vouches();
     for (int id = 0; !vouches && id < identity.link().sending().size(); id++) {
       core.greeted(Peer.sender(id), false);
@@ -238,6 +243,11 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
 
   @Override
   public void handle(Envelope envelope, long nowNanos) {
+    if (envelope.message() instanceof Message.Probe probe
+        && envelope.peer().side() == Side.SENDING
+        && core instanceof PicsouReceiver) {
+      reportedEntries.onProbe(envelope.peer().replica(), probe.offered());
+    }
     core.handle(envelope, nowNanos);
     transmit();
   }
@@ -255,6 +265,9 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
 
   @Override
   public void disconnected(Peer peer, long nowNanos) {
+    if (peer.side() == Side.SENDING) {
+      reportedEntries.onDisconnected(peer.replica());
+    }
     if (core instanceof MultipathSender sender) {
       sender.onDisconnected(peer.replica(), nowNanos);
       transmit();
@@ -303,6 +316,10 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
 
   PeerNetwork network() {
     return network;
+  }
+
+  ReportedEntries reportedEntries() {
+    return reportedEntries;
   }
 
   Driver driver() {

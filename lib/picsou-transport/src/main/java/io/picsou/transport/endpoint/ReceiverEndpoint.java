@@ -150,6 +150,20 @@ public class ReceiverEndpoint implements AutoCloseable {
     return loop.network().hasMetSender();
   }
 
+  /**
+   * Returns why {@link #poll} may return nothing although the connected senders have further
+   * entries, or null if none are known.
+   */
+  public String waitReason() {
+    if (loop.network().admission().sendersHeld() > 0) {
+      return "the receiver waits until a majority of the senders has identified the log";
+    }
+    long last = loop.reportedEntries().last();
+    return last > delivered
+        ? "the senders have entries up to %d, but delivery stands at %d".formatted(last, delivered)
+        : null;
+  }
+
   /** Returns the exception that stopped the endpoint, or null while it is healthy. */
   public Throwable failure() {
     return loop.driver().failure();
@@ -171,7 +185,15 @@ public class ReceiverEndpoint implements AutoCloseable {
    */
   public final List<MetricGroup> metrics() {
     return loop.metrics(
-        List.of(this::progress, this::lag, this::counters, this::overflow, this::network));
+        List.of(
+            this::progress, this::lag, this::counters, this::overflow, this::network, this::held));
+  }
+
+  /** The component name is a metric name. */
+  private record Held(long sendersHeld) {}
+
+  private Held held() {
+    return new Held(loop.network().admission().sendersHeld());
   }
 
   /**

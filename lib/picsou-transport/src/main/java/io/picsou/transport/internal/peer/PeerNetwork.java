@@ -527,7 +527,7 @@ public final class PeerNetwork {
   /** Returns the nanoseconds until the next timer is due. */
   public long idleNanos(long nowNanos) {
     long idle = inGracePeriod ? until(graceEndNanos, nowNanos) : Long.MAX_VALUE;
-    idle = Math.min(idle, until(admission.deadlineNanos(), nowNanos));
+    idle = Math.min(idle, admission.idleNanos(nowNanos));
     if (!deferred.isEmpty()) {
       idle = Math.min(idle, until(reportDeferredNanos, nowNanos));
     }

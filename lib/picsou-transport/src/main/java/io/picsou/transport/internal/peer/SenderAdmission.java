@@ -14,7 +14,11 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Decides which log a sender may deliver (docs/protocol.md, "Fingerprints"). It announces this
@@ -28,7 +32,13 @@ public final class SenderAdmission {
   /** For how many connect timeouts a minority of senders waits for the others' fingerprints. */
   private static final int MAJORITY_TIMEOUTS = 3;
 
+  /** A shorter wait is normal, because senders never read their logs at the same moment. */
+  private static final long WARN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private static final Logger LOG = LoggerFactory.getLogger(SenderAdmission.class);
+
   private final EndpointIdentity identity;
+  private final long timeoutNanos;
   private final Map<Peer, RemotePeer> remotes;
   private final FingerprintTally tally;
   private final LogDifferences differences;
@@ -40,8 +50,13 @@ public final class SenderAdmission {
   /** The adopted fingerprint with which the connected senders were last compared. */
   private LogFingerprint enforced = LogFingerprint.UNKNOWN;
 
+  private volatile int sendersHeld;
+
+  /** When the current wait is logged, or {@link Long#MAX_VALUE} if there is nothing to log. */
+  private long warnAtNanos = Long.MAX_VALUE;
+
   SenderAdmission(EndpointIdentity identity, Map<Peer, RemotePeer> remotes) {
-    long timeoutNanos =
+    this.timeoutNanos =
         MAJORITY_TIMEOUTS * identity.options().connection().connectTimeout().toNanos();
     this.identity = identity;
     this.remotes = remotes;
@@ -144,11 +159,39 @@ public final class SenderAdmission {
         held.remove(session).forEach(batch -> released.accept(session, batch));
       }
     }
+    reportWait(nowNanos);
   }
 
-  /** Returns when {@link #run} is due, or {@link Long#MAX_VALUE}. */
-  long deadlineNanos() {
-    return tally.deadlineNanos();
+  private void reportWait(long nowNanos) {
+    if (held.isEmpty()) {
+      warnAtNanos = Long.MAX_VALUE;
+    } else if (sendersHeld == 0) {
+      warnAtNanos = nowNanos + WARN_AFTER_NANOS;
+    } else if (PeerNetwork.until(warnAtNanos, nowNanos) == 0) {
+      warnAtNanos = Long.MAX_VALUE;
+      LOG.warn(
+          "{} of link {} holds back the entries of {} until a majority of the senders has identified the log."
+              + " Start any sender that is down. Unless the logs differ, the wait ends after {} ms",
+          identity.self(),
+          identity.link().id(),
+          held.keySet().stream()
+              .map(each -> each.peer().toString())
+              .collect(Collectors.joining(" and ")),
+          TimeUnit.NANOSECONDS.toMillis(timeoutNanos));
+    }
+    sendersHeld = held.size();
+  }
+
+  /** Returns the number of senders whose batches are held. Any thread may call this. */
+  public int sendersHeld() {
+    return sendersHeld;
+  }
+
+  /** Returns the nanoseconds until {@link #run} is due, or {@link Long#MAX_VALUE}. */
+  long idleNanos(long nowNanos) {
+    return Math.min(
+        PeerNetwork.until(tally.deadlineNanos(), nowNanos),
+        PeerNetwork.until(warnAtNanos, nowNanos));
   }
 
   /** Returns the senders that wait because their fingerprints contradict each other, or null. */

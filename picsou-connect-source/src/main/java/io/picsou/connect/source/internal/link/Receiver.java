@@ -24,6 +24,9 @@ public interface Receiver extends AutoCloseable {
 
   boolean hasMetSender();
 
+  /** Returns why entries of the connected senders are not delivered yet, or null. */
+  String waitReason();
+
   /** Returns the fingerprint of the log that all entries polled so far belong to. */
   default LogFingerprint fingerprint() {
     return LogFingerprint.UNKNOWN;
@@ -59,6 +62,11 @@ public interface Receiver extends AutoCloseable {
       @Override
       public boolean hasMetSender() {
         return endpoint.hasMetSender();
+      }
+
+      @Override
+      public String waitReason() {
+        return endpoint.waitReason();
       }
 
       @Override

@@ -1,0 +1,40 @@
+package io.picsou.transport.endpoint;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.picsou.core.cluster.Cluster;
+import io.picsou.core.cluster.Replica;
+import io.picsou.core.cluster.Thresholds;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+
+class ReportedEntriesTest {
+  private static ReportedEntries threeSenders(long r) {
+    return new ReportedEntries(
+        new Cluster(
+            "a",
+            0,
+            IntStream.range(0, 3).mapToObj(id -> new Replica(id, "", 1)).toList(),
+            new Thresholds(1, r)));
+  }
+
+  @Test
+  void theExtraLineOfAnOutvotedLogIsNotAwaited() {
+    ReportedEntries entries = threeSenders(1);
+    entries.onProbe(0, 100);
+    entries.onProbe(1, 101);
+
+    assertThat(entries.last()).isEqualTo(100);
+  }
+
+  @Test
+  void aSenderThatHasExitedIsNotAwaited() {
+    ReportedEntries entries = threeSenders(0);
+    entries.onProbe(0, 100);
+    entries.onProbe(1, 120);
+    assertThat(entries.last()).isEqualTo(120);
+
+    entries.onDisconnected(1);
+    assertThat(entries.last()).isEqualTo(100);
+  }
+}
