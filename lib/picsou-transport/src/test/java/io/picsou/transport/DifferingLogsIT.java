@@ -169,6 +169,35 @@ class DifferingLogsIT {
   }
 
   @Test
+  void aSenderWithOneChangedLineReplacesOneThatStopsInTheSameRun() throws Exception {
+    startReceiver(1);
+    List<List<String>> logs = List.of(LOG, changed(2_060), LOG);
+    for (int sender = 0; sender < 3; sender++) {
+      send(open(sender), logs.get(sender).subList(0, 2_160));
+    }
+    awaitDelivered(LOG.subList(0, 2_160));
+    awaitDifference(1, "outvoted");
+    receiver.durable(2_160);
+    Loopback.await().until(() -> senders.get(1).quacked() == 2_160);
+
+    senders.get(2).close();
+    for (int sender = 0; sender < 2; sender++) {
+      assertThat(senders.get(sender).offer(frame(LOG).slice(2_161, LINES), Loopback.WAIT)).isTrue();
+    }
+
+    // The sender has discarded the entries that the receiver asks about.
+    Loopback.await()
+        .untilAsserted(
+            () -> {
+              if (senders.get(1).historyWanted() > 0) {
+                senders.get(1).history(frame(logs.get(1)));
+              }
+              assertThat(delivered()).hasSize(LINES);
+            });
+    assertThat(delivered()).isEqualTo(LOG);
+  }
+
+  @Test
   void aDisputeEndsWhenTheWrongLogIsRepaired() throws Exception {
     startReceiver(1);
     SenderEndpoint wrong = open(1);

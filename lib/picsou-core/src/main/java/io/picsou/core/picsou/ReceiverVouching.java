@@ -351,6 +351,7 @@ final class ReceiverVouching {
     requestDelay.decay(nowNanos);
     if (nowNanos - requestAtNanos >= 0) {
       searches.clear();
+      questionOutvotedSenders();
       request(upTo + 1);
       requestAtNanos = nowNanos + backoffNanos();
       attempts++;
@@ -399,6 +400,16 @@ final class ReceiverVouching {
     }
     sendRequest(Side.SENDING, request, retry);
     sendRequest(Side.RECEIVING, request, retry);
+  }
+
+  /** Gives the outvoted senders whose votes might end a stall the chance to regain them. */
+  private void questionOutvotedSenders() {
+    Dispute open = tally.dispute();
+    for (int sender : open == null ? List.<Integer>of() : open.outvoted()) {
+      for (long sequence : tally.questionsFor(sender)) {
+        output.send(Peer.sender(sender), new Message.Doubt(sequence, sequence));
+      }
+    }
   }
 
   private void sendRequest(Side side, Message request, boolean toAll) {

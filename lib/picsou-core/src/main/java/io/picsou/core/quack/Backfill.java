@@ -88,7 +88,10 @@ public final class Backfill {
     if (gaps.isUnavailable(held + 1)) {
       return receiver.stalledPeriods(REPORT_INTERVAL_NANOS) >= 0;
     }
-    receiver.digests.onAcknowledged(held);
+    // A receiver may ask about entries that it has, so only progress makes its request obsolete.
+    if (held != receiver.heldAtDigestRequest) {
+      receiver.digests.onAcknowledged(held);
+    }
     receiver.entries.onAcknowledged(held);
     long round = receiver.stalledPeriods(START_DELAY_NANOS);
     boolean isResponsible = round > QUIET_ROUNDS && (held + round) % senders == self;
@@ -153,6 +156,7 @@ public final class Backfill {
   public void sendDigests(ReceiverProgress receiver, long first, long last, long nowNanos) {
     boolean available = first >= 1 && first <= log.offered() && !gaps.isUnavailable(first);
     if (available && !receiver.digests.isThrottled(nowNanos)) {
+      receiver.heldAtDigestRequest = receiver.ack().held();
       receiver.digests.send(first, Math.min(last, log.offered()), nowNanos);
     }
   }

@@ -73,7 +73,7 @@ final class DissentDetector {
     }
     if (Arrays.equals(expected.run().digest(), vouched.digest())) {
       confirmed[sender] = expected.run();
-      outvoted.onConfirmed(sender, expected.run());
+      outvoted.onConfirmed(sender, expected.run().last());
       return;
     }
     outvoted.onContradicted(sender, expected.run());

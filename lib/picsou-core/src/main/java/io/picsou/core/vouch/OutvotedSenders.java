@@ -52,11 +52,12 @@ final class OutvotedSenders {
     }
   }
 
-  void onConfirmed(int sender, Message.Run agreed) {
+  /** Records that a sender has matched an agreed digest that ends at this entry. */
+  void onConfirmed(int sender, long last) {
     Standing standing = standings[sender];
-    if (standing.contradicted != null && agreed.last() >= standing.proofFrom) {
+    if (standing.contradicted != null && last >= standing.proofFrom) {
       // One digest is proof only once, which limits how often a Byzantine sender causes a recount.
-      standing.proofFrom = agreed.last() + 1;
+      standing.proofFrom = last + 1;
       standing.contradicted = null;
       update();
     }

@@ -94,6 +94,7 @@ public final class VouchTally {
   private final ForgeryListener listener;
   private final OutvotedSenders outvoted;
   private final DissentDetector dissent;
+  private final ShiftCheck shifts = new ShiftCheck();
   private final TreeMap<Long, Run> runs = new TreeMap<>();
 
   /** The runs whose agreed digests have changed. They are verified when the votes are counted. */
@@ -147,6 +148,9 @@ public final class VouchTally {
     for (Message.Run vouched : vouch.runs()) {
       if (voter < senders) {
         dissent.check(voter, vouched);
+        if (shifts.isPassedBy(voter, vouched)) {
+          outvoted.onConfirmed(voter, shifts.lastVerified());
+        }
         recount();
       }
       boolean possible = vouched.last() - vouched.first() < VouchBuilder.MAX_RUN_ENTRIES;
@@ -275,6 +279,7 @@ public final class VouchTally {
       run.agreed.values().forEach(each -> each.currentSenders.clear(sender));
     }
     outvoted.onReconnected(sender);
+    shifts.onReconnected(sender);
   }
 
   /**
@@ -341,6 +346,11 @@ public final class VouchTally {
     return camps.size() < 2 && sending.stakeOf(ids::contains) < requiredSenderStake()
         ? null
         : new Dispute(next, ids, ignored, DisputeKind.ENTRY);
+  }
+
+  /** Returns the verified entries by whose digests an outvoted sender can regain its vote. */
+  public List<Long> questionsFor(int sender) {
+    return shifts.lastVerified() == upTo ? shifts.questions(sender) : List.of();
   }
 
   /** Returns whether the stored entry matches an agreed digest. */
@@ -468,6 +478,9 @@ public final class VouchTally {
 
   private void advance() {
     for (long next = verifiedEndFrom(upTo + 1); next > upTo; next = verifiedEndFrom(upTo + 1)) {
+      store
+          .parts(Math.max(upTo, next - ShiftCheck.ENTRIES) + 1, next, Long.MAX_VALUE)
+          .forEach(shifts::onVerified);
       upTo = next;
     }
     // A run can grow past its last agreed digest, so it is kept until its maximum length is

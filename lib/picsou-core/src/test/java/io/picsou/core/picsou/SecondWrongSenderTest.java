@@ -17,6 +17,7 @@ import io.picsou.core.protocol.internal.Dispute;
 import io.picsou.core.protocol.internal.DisputeKind;
 import io.picsou.core.vouch.VouchBuilder;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Two of three senders lose one line each. From the second loss on, they agree with each other,
@@ -148,6 +150,55 @@ class SecondWrongSenderTest {
     readAll(ENTRIES);
 
     assertThat(delivered).isEqualTo(LOG.subList(0, ENTRIES));
+  }
+
+  /** The run that begins at entry 2,049 ends at 2,304, so no later digest can restore the vote. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 100})
+  void aSenderWithOneChangedLineReplacesOneThatIsLostInTheSameRun(int equalLines) {
+    List<String> changed = new ArrayList<>(LOG);
+    changed.set(2_059, "changed");
+    logs.set(1, changed);
+    logs.set(2, LOG);
+    for (int last = 2_059; last <= 2_060 + equalLines; last++) {
+      readAll(last);
+    }
+
+    read[2] = -1;
+    readAll(ENTRIES);
+
+    assertThat(delivered).isEqualTo(LOG.subList(0, ENTRIES));
+  }
+
+  /** Sender 2 loses one of the equal lines, so sender 1 matches the last verified entry. */
+  @ParameterizedTest
+  @ValueSource(ints = {2, 5, 40})
+  void aRepeatedLineDoesNotHideAShift(int repeats) {
+    List<String> log = new ArrayList<>(LOG);
+    Collections.fill(log.subList(1_100 - repeats, 1_100), "heartbeat");
+    for (int sender = 0; sender < 3; sender++) {
+      logs.set(sender, new ArrayList<>(log));
+    }
+    logs.get(1).remove(1_040);
+    logs.get(2).remove(1_099);
+    readAll(1_099);
+
+    read[0] = -1;
+    readAll(ENTRIES - 1);
+
+    assertThat(delivered).isEqualTo(log.subList(0, 1_099));
+  }
+
+  @Test
+  void aShiftAtTheLastVerifiedEntryIsNoChangedLine() {
+    logs.set(1, without(1_100));
+    logs.set(2, without(1_101));
+    readAll(1_100);
+
+    read[0] = -1;
+    readAll(ENTRIES);
+
+    assertThat(delivered).isEqualTo(LOG.subList(0, 1_100));
   }
 
   private static List<String> without(int line) {

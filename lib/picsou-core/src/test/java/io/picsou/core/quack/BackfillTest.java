@@ -137,6 +137,18 @@ class BackfillTest {
   }
 
   @Test
+  void keepsWaitingForTheDigestsOfEntriesThatTheReceiverAlreadyHad() {
+    startBehind(FIRST - 1);
+    acknowledge(50, 50, 0);
+    backfill.sendDigests(receiver, 50, 50, 0);
+    acknowledge(50, 50, 1);
+    assertThat(backfill.historyWanted()).isEqualTo(50);
+
+    acknowledge(51, 51, 2);
+    assertThat(backfill.historyWanted()).isZero();
+  }
+
+  @Test
   void aRollbackRequestsOlderEntries() {
     startBehind(FIRST - 1);
     want(receiver, 40, 50);
