@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * half-written replacement. A transfer can stall for any time, so only the file itself is evidence.
  * If another program has changed the file, it must end with a complete entry. If the file has
  * failed or was seen unfinished, it must also have regained its length, unless a rename has
- * replaced it.
+ * replaced it. Any other text file need only reach its checkpoint.
  *
  * <p>A rebalance can start another task at any moment. An empty file beside the copy tells that
  * task that a torn tail may be the end of a transfer. It is deleted when the copy has been opened.
@@ -136,14 +136,28 @@ public final class RepairGuard {
       }
     } else if (cause == Cause.NONE || cause == Cause.MISSING) {
       // A disk that is mounted late has an old file, whose torn tail is that of a crash.
-      if (found.isTorn()
+      if (mayBeHalfWritten(found)
           && (cause == Cause.NONE || found.modified().toInstant().isAfter(started))) {
         throw unfinished(found);
       }
-    } else if (found.isTorn() || hasShrunkInPlace(found)) {
+    } else if (mayBeHalfWritten(found) || hasShrunkInPlace(found)) {
       suspect = found;
       throw unfinished(found);
     }
+  }
+
+  /**
+   * A copy of a live text file can end inside a line. Its writer never truncates, and compares the
+   * bytes after the checkpoint, so it can complete that line.
+   */
+  private boolean mayBeHalfWritten(CopyState found) {
+    boolean reachesCheckpoint =
+        found.checkpointBytes() > 0 && found.bytes() >= found.checkpointBytes();
+    return found.isTorn() && !(isText && reachesCheckpoint && !isSuspect(found));
+  }
+
+  private boolean isSuspect(CopyState found) {
+    return suspect != null && Objects.equals(found.fileKey(), suspect.fileKey());
   }
 
   /** The names of segments sort in the order of the log. */
@@ -152,8 +166,7 @@ public final class RepairGuard {
       return false;
     }
     int order = found.file().compareTo(left.file());
-    boolean isSameFile = Objects.equals(found.fileKey(), suspect.fileKey());
-    return order < 0 || (order == 0 && isSameFile && found.bytes() < completeBytes);
+    return order < 0 || (order == 0 && isSuspect(found) && found.bytes() < completeBytes);
   }
 
   private UnfinishedException unfinished(CopyState found) {
