@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.picsou.local.LocalPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -58,6 +59,32 @@ class PackingTest {
 
     assertThat(copyMoreLines(source(Map.of()), fileSink()).get(0).records()).isEqualTo(LINES);
     assertThat(copyMoreLines(unpacked, fileSink()).get(0).records()).isEqualTo(LINES);
+  }
+
+  @Test
+  void aLinkWithASmallWindowCarriesPackedRecords() throws IOException {
+    Map<String, String> link = new HashMap<>();
+    link.put("picsou.link.id", "packed");
+    link.put("picsou.replica.id", "0");
+    link.put("picsou.sending.cluster", "a");
+    link.put("picsou.sending.replicas", "0");
+    link.put("picsou.receiving.cluster", "b");
+    link.put("picsou.receiving.replicas", "0@127.0.0.1:" + LocalPorts.next(1).get(0));
+    link.put("picsou.send.window.bytes", "8192");
+    link.put("picsou.receive.window.bytes", "16384");
+    Map<String, String> sender = new HashMap<>(link);
+    sender.put("topics", "t");
+    link.put("topic", "received");
+    Map<String, String> sink = textFile("sink");
+    sink.put("topics", "received");
+
+    copyMoreLines(
+        source(Map.of()),
+        connector("sender", "PicsouSink", sender),
+        connector("receiver", "PicsouSource", link),
+        connector("sink", "FileSink", sink));
+
+    assertThat(endOfFirstRecord()).isEqualTo(LINES);
   }
 
   private List<ConnectorProgress> copyMoreLines(ConnectorFile... files) throws IOException {

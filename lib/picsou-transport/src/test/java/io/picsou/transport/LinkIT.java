@@ -3,6 +3,7 @@ package io.picsou.transport;
 import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.core.protocol.LinkOptions;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -46,6 +47,31 @@ class LinkIT {
       fixture.awaitDelivered(0, 15_000);
       fixture.startReceiver(1);
       fixture.awaitAllDelivered();
+    }
+  }
+
+  @Test
+  void aFrameThatExceedsTheSendWindowIsNoFlood() {
+    LinkOptions usual = LinkOptions.defaults();
+    LinkOptions small =
+        new LinkOptions(
+            usual.stripe(),
+            usual.stripeBytes(),
+            usual.phi(),
+            usual.acks(),
+            64 << 10,
+            128 << 10,
+            usual.retentionBytes(),
+            usual.ackInterval(),
+            usual.minReorderWindow(),
+            usual.maxReorderWindow());
+    EndpointOptions options = Loopback.options().withLink(small);
+    try (LinkFixture fixture =
+        new LinkFixture(Loopback.link("flood", 2, 2), options, 20_000, 8, 20_000)) {
+      fixture.startAll().awaitAllDelivered();
+
+      assertThat(fixture.receiver(0).network().evidence()).isZero();
+      assertThat(fixture.receiver(1).network().evidence()).isZero();
     }
   }
 

@@ -2,6 +2,7 @@ package io.picsou.transport.endpoint;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Frame;
+import io.picsou.core.entry.Frames;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.SenderCounters;
 import io.picsou.core.protocol.SenderProtocol;
@@ -19,6 +20,7 @@ import io.picsou.transport.metrics.Backlog;
 import io.picsou.transport.metrics.Lag;
 import io.picsou.transport.metrics.MetricGroup;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -309,6 +311,11 @@ public class SenderEndpoint implements AutoCloseable {
 
   /** Moves offered frames into the core. */
   private final class Feed implements EndpointLoop.Application {
+    private final long windowBytes = loop.network().identity().options().link().sendWindowBytes();
+
+    /** The parts of the oldest offered frame that the core has not accepted yet. */
+    private final ArrayDeque<Frame> parts = new ArrayDeque<>();
+
     @Override
     public boolean exchange(long nowNanos) {
       loop.network().admission().announce(fingerprint);
@@ -316,17 +323,35 @@ public class SenderEndpoint implements AutoCloseable {
         return false;
       }
       for (int i = 0; i < MAX_FRAMES_PER_CYCLE && !loop.network().congested(nowNanos); i++) {
-        Frame run = offers.peek();
+        Frame run = nextPart();
         loop.network()
             .admission()
             .announce(fingerprint); // It may have grown just before this frame was queued.
         if (run == null || !core.offer(run, nowNanos)) {
           return false;
         }
-        offers.remove();
+        parts.remove();
+        if (parts.isEmpty()) {
+          offers.remove();
+        }
         loop.transmit();
       }
       return offers.peek() != null;
+    }
+
+    /**
+     * An empty send window accepts a frame of any size, but receivers take entries beyond the
+     * window for a flood. Such a frame is therefore cut.
+     */
+    private Frame nextPart() {
+      Frame oldest = offers.peek();
+      if (parts.isEmpty() && oldest != null) {
+        parts.addAll(
+            oldest.sizeBytes() <= windowBytes
+                ? List.of(oldest)
+                : Frames.parts(oldest, (int) (windowBytes / 2)));
+      }
+      return parts.peek();
     }
 
     @Override
