@@ -158,6 +158,9 @@ class EtcdApplierIT extends SharedMemberFixture {
       other.flush();
       assertThat(other.wasOvertaken()).isTrue();
       assertThat(one.wasOvertaken()).isFalse();
+      assertThat(other.wroteLast()).isTrue();
+      one.refresh();
+      assertThat(one.wroteLast()).isFalse();
       assertThat(other.applied()).isEqualTo(3);
       assertThat(client.revision()).isEqualTo(before + 3);
       assertThat(client.content())
@@ -178,6 +181,8 @@ class EtcdApplierIT extends SharedMemberFixture {
       other.flush();
       assertThat(one.wasOvertaken()).isFalse();
       assertThat(other.wasOvertaken()).isTrue();
+      assertThat(one.wroteLast()).isTrue();
+      assertThat(other.wroteLast()).isFalse();
     }
   }
 

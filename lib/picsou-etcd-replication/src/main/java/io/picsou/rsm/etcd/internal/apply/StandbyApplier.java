@@ -93,8 +93,8 @@ public final class StandbyApplier implements EntryApplier {
 
   private long slowUntilNanos;
 
-  /** Whether this applier has stayed active although it was overtaken. */
-  private boolean hasStayedActive;
+  /** Until this time, it stands by whenever it is overtaken. */
+  private long yieldsUntilNanos;
 
   /** Whether the last frame that this applier got as a standby changes any key. */
   private boolean awaitsChanges = true;
@@ -105,6 +105,7 @@ public final class StandbyApplier implements EntryApplier {
     this.nanoTime = nanoTime;
     this.probationEndNanos = nanoTime.getAsLong();
     this.slowUntilNanos = probationEndNanos;
+    this.yieldsUntilNanos = probationEndNanos;
   }
 
   /**
@@ -196,21 +197,22 @@ public final class StandbyApplier implements EntryApplier {
 
   /**
    * An applier that was overtaken, but has then written further entries, makes the others stand by.
-   * It stays active, or none would write until a takeover. It does so only once, so that two
-   * appliers cannot keep overtaking each other.
+   * It stays active, or none would write until a takeover. It does so only once in {@link
+   * #SLOW_NANOS}, so that two appliers cannot keep overtaking each other.
    */
   private void standByIfOvertaken() {
     if (!applier.wasOvertaken() || !active) {
       return;
     }
-    if (applier.wroteLast() && !hasStayedActive) {
-      hasStayedActive = true;
+    long now = nanoTime.getAsLong();
+    if (applier.wroteLast() && now - yieldsUntilNanos >= 0) {
+      yieldsUntilNanos = now + SLOW_NANOS;
     } else {
-      hasStayedActive = false;
+      yieldsUntilNanos = now;
       log("Another replica applies the log, up to entry {}; standing by", applier.applied());
       active = false;
       observedProgress = applier.progress();
-      lastProgressNanos = nanoTime.getAsLong();
+      lastProgressNanos = now;
       lastRefreshNanos = lastProgressNanos;
       if (lastProgressNanos - probationEndNanos < 0) {
         slowUntilNanos = lastProgressNanos + SLOW_NANOS;

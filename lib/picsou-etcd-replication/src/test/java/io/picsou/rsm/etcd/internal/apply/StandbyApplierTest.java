@@ -151,6 +151,20 @@ class StandbyApplierTest {
   }
 
   @Test
+  void theReplicaThatHasWrittenLastAlsoStaysActiveInALaterRestart() throws InterruptedException {
+    StandbyApplier survivor = replica(0);
+    replica(1).apply(entry(1));
+    survivor.apply(entries(1, 2));
+
+    now += Duration.ofHours(1).toNanos();
+    replica(1).apply(entry(3));
+    survivor.apply(entries(3, 4));
+
+    survivor.apply(entry(5));
+    assertThat(checkpoint).isEqualTo(5);
+  }
+
+  @Test
   void replicasDoNotKeepOvertakingEachOther() throws InterruptedException {
     StandbyApplier first = replica(0);
     StandbyApplier second = replica(1);
