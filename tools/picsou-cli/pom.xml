@@ -18,6 +18,22 @@
     <skipTests>${skip.tools}</skipTests>
   </properties>
 
+  <dependencyManagement>
+    <dependencies>
+      <!-- In a checkout, the command runs the same codecs as the archive ships. Test workers keep the versions of their Kafka. -->
+      <dependency>
+        <groupId>at.yawk.lz4</groupId>
+        <artifactId>lz4-java</artifactId>
+        <version>${lz4.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.xerial.snappy</groupId>
+        <artifactId>snappy-java</artifactId>
+        <version>${snappy.version}</version>
+      </dependency>
+    </dependencies>
+  </dependencyManagement>
+
   <dependencies>
     <dependency>
       <groupId>io.picsou</groupId>

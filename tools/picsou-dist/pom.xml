@@ -19,7 +19,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- The codecs of Kafka's client. Only the archive ships them, so test workers keep the versions of their Kafka. -->
+      <!-- The codecs of Kafka's client. They are not managed in the root POM, so that test workers keep the versions of their Kafka. -->
       <dependency>
         <groupId>at.yawk.lz4</groupId>
         <artifactId>lz4-java</artifactId>
