@@ -14,7 +14,7 @@ rules:
     labels:
       connector: $2
       partition: $3
-  - pattern: 'io.picsou<type=(sender|receiver), link="(.*)", replica=(\d+)><>(last_entry|lag_entries|lag_bytes|lag_seconds|entries_in_flight|peers_connected|peers_away|stripe_version|senders_avoided|compression_ratio|encrypted): .*'
+  - pattern: 'io.picsou<type=(sender|receiver), link="(.*)", replica=(\d+)><>(last_entry|lag_entries|lag_bytes|lag_seconds|entries_in_flight|peers_connected|peers_away|stripe_version|senders_avoided|receivers_prioritized|senders_held|compression_ratio|encrypted): .*'
     cache: true
     attrNameSnakeCase: true
     name: picsou_$1_$4
