@@ -66,6 +66,20 @@ class FullLineRestartTest {
     assertThat(link.speed(0, deadline, deadline + 10)).isGreaterThan(0.85);
   }
 
+  /** The catch-up fills the rest of the line, and is slower than the log grows. */
+  @ParameterizedTest(name = "{0} senders")
+  @ValueSource(ints = {1, 3})
+  void aReceiverAlsoCatchesUpIfNewEntriesFillMostOfTheLine(int senders) {
+    SteadyLoad link =
+        new SteadyLoad(senders, 3, false, 0.7 * LINE_BITS / 8 / SteadyLoad.CAPACITY_BYTES, 60)
+            .buffersDividedBy(SCALE)
+            .with(new Fault.SharedLine(0, LINE_BITS, 1_400))
+            .down(receiver(2), 5, 20)
+            .run();
+
+    assertThat(link.caughtUpAt()).isLessThan(50);
+  }
+
   @ParameterizedTest(name = "{0} senders with a quorum of one")
   @ValueSource(ints = {0, 3})
   @Tag("ci")

@@ -96,7 +96,7 @@ final class CatchUpPriority {
    *
    * @param highest the highest entry that has reached the receiving cluster, ignoring gaps
    * @param received how many entries the receiver has, in any order
-   * @param backlog whether the log has new entries that this sender has no room for
+   * @param backlog whether new entries are waiting for room at this sender
    */
   void update(long highest, long received, boolean backlog, long nowNanos) {
     backlogNanos += backlog ? nowNanos - updatedAtNanos : 0;

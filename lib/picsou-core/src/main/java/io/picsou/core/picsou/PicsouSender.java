@@ -226,18 +226,21 @@ public final class PicsouSender extends AbstractSender implements MultipathSende
   public boolean offer(Frame run, long nowNanos) {
     this.nowNanos = nowNanos;
     boolean waitingAtGap = gaps.onOffered(run, offered()) && !resumeAfterGap(run.first());
+    boolean isDelayed = catchUps.delays(run, nowNanos);
     offerRefused =
         waitingAtGap
             || !log.fits(run, options.sendWindowBytes())
             || forwarding.isFull()
             || paths.isFull()
-            || catchUps.delays(run, nowNanos)
+            || isDelayed
             || isPaused();
-    catchUps.setBacklog(offerRefused);
+    catchUps.setRefusing(offerRefused);
     refusedUpTo = offerRefused && !waitingAtGap ? run.last() : 0;
-    if (offerRefused) {
+    if (isDelayed) {
       // Even if all earlier entries are QUACKed, receivers must learn that the log is not idle.
       probes.onOffered(nowNanos, paths.timeoutNanos());
+    }
+    if (offerRefused) {
       return false;
     }
     dispatch(run);
