@@ -6,7 +6,6 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,33 +40,19 @@ final class Listing {
   /** A scan can miss a file that is being renamed, but two scans with equal names cannot. */
   Listing(LogDirectory directory) throws IOException {
     this.directory = directory;
-    keys = keys(directory.scan());
-    Map<Path, Optional<ListedFile>> scan = directory.scan();
-    if (!keys(scan).equals(keys)) {
+    keys = directory.scan().keys();
+    LogDirectory.Scan scan = directory.scan();
+    if (!scan.keys().equals(keys)) {
       throw new OutdatedException();
     }
-    current = scan.get(directory.current.toAbsolutePath());
-    Comparator<ListedFile> preference =
-        Comparator.comparing((ListedFile link) -> !link.isRotated())
-            .thenComparing(link -> link.name().isForeign() && !isCurrent(link));
+    current = scan.files().get(directory.current.toAbsolutePath());
     Map<Object, ListedFile> byKey = new LinkedHashMap<>();
-    for (ListedFile file : scan.values().stream().flatMap(Optional::stream).toList()) {
-      byKey.merge(file.key(), file, (one, link) -> preference.compare(one, link) > 0 ? link : one);
+    for (ListedFile file : scan.files().values().stream().flatMap(Optional::stream).toList()) {
+      byKey.merge(
+          file.key(), file, (one, link) -> link.isRotated() && one.name().isForeign() ? link : one);
     }
-    Map<Boolean, List<ListedFile>> byUse =
-        byKey.values().stream()
-            .collect(Collectors.partitioningBy(file -> file.isRotated() || isCurrent(file)));
-    unnumbered = byUse.get(false);
-    files = new CompressedTwins(byUse.get(true), this).oneOfEach();
-  }
-
-  private static Map<Path, Optional<Object>> keys(Map<Path, Optional<ListedFile>> scan) {
-    return scan.entrySet().stream()
-        .collect(Collectors.toMap(Map.Entry::getKey, each -> each.getValue().map(ListedFile::key)));
-  }
-
-  private boolean isCurrent(ListedFile file) {
-    return current.equals(Optional.of(file));
+    unnumbered = scan.unnumbered().stream().filter(each -> !byKey.containsKey(each.key())).toList();
+    files = new CompressedTwins(List.copyOf(byKey.values()), this).oneOfEach();
   }
 
   /**
@@ -81,10 +66,6 @@ final class Listing {
   /** Returns the current file, unless it has a rotated name too. */
   Optional<ListedFile> unrotated() {
     return files.stream().filter(each -> !each.isRotated()).findAny();
-  }
-
-  Set<Path> paths() {
-    return keys.keySet();
   }
 
   /** Returns the file that the current name leads to. */
@@ -129,7 +110,8 @@ final class Listing {
     try {
       ListedFile now = file.refresh().orElseThrow(OutdatedException::new);
       // A file that has changed may be a later one with the same name and inode.
-      if (!now.equals(file) && (now.size() < file.size() || !keys(directory.scan()).equals(keys))) {
+      if (!now.equals(file)
+          && (now.size() < file.size() || !directory.scan().keys().equals(keys))) {
         throw new OutdatedException();
       }
       return new FileView(file, channel, directory.shared);

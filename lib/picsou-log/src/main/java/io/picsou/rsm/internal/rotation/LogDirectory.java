@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -121,17 +122,32 @@ public final class LogDirectory {
     return ListedFile.at(current, RotatedName.NONE);
   }
 
-  /** Returns what each matching path names, in the order of the paths. */
-  Map<Path, Optional<ListedFile>> scan() throws IOException {
-    Map<Path, Optional<ListedFile>> files = new LinkedHashMap<>();
+  /**
+   * One pass over the directory, in the order of the paths.
+   *
+   * @param files what the current name and each rotated name lead to
+   * @param unnumbered the other files that match the pattern
+   */
+  record Scan(Map<Path, Optional<ListedFile>> files, List<ListedFile> unnumbered) {
+    Map<Path, Optional<Object>> keys() {
+      Map<Path, Optional<Object>> keys = new HashMap<>();
+      files.forEach((path, file) -> keys.put(path, file.map(ListedFile::key)));
+      return keys;
+    }
+  }
+
+  Scan scan() throws IOException {
+    Scan scan = new Scan(new LinkedHashMap<>(), new ArrayList<>());
     for (Path path : entries(pattern.getParent(), pattern.getFileName().toString())) {
-      files.put(path, ListedFile.at(path, names.parse(path.getFileName().toString())));
+      RotatedName name = names.parse(path.getFileName().toString());
+      if (name.digits().isEmpty()) {
+        ListedFile.at(path, name).ifPresent(scan.unnumbered::add);
+      } else {
+        scan.files.put(path, ListedFile.at(path, name));
+      }
     }
-    Path absolute = current.toAbsolutePath();
-    if (!files.containsKey(absolute)) {
-      files.put(absolute, ListedFile.at(absolute, RotatedName.NONE));
-    }
-    return files;
+    scan.files.putIfAbsent(current.toAbsolutePath(), currentFile());
+    return scan;
   }
 
   private static List<Path> entries(Path directory, String glob) throws IOException {

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The rotated files whose names differ only in their numbers, in the order of those. Immutable. */
 final class NamingScheme {
@@ -36,8 +37,7 @@ final class NamingScheme {
 
   private final long lowestCounter;
 
-  /** Whether the numbers may wrap around, as a day of the month or a process ID does. */
-  private final boolean mayWrap;
+  private final Map<ListedFile, ListedFile> newerBefore = new HashMap<>();
 
   NamingScheme(List<ListedFile> files, Listing listing, RecordedOrder recorded) throws IOException {
     hasCurrent = listing.unrotated().isPresent();
@@ -49,17 +49,43 @@ final class NamingScheme {
     int dateDigits = String.join("", sample.digits()).length() - sample.lastDigits().length();
     hasCounters = sample.isCounter() || (isCounted && dateDigits >= DATE_DIGITS);
     lowestCounter = files.stream().mapToLong(each -> each.name().lastNumber()).min().orElseThrow();
-    mayWrap = files.stream().map(ListedFile::name).anyMatch(NamingScheme::mayWrap);
     List<ListedFile> distinct = withDistinctNumbers(files);
     NameOrder.Choice choice = new NameOrder(distinct, listing, recorded).choose(isCounted);
     basis = choice.basis();
     countsDown = choice.reading().countsDown();
     distinct.sort(choice.reading());
     members = countsDown ? withoutDecompressed(distinct) : distinct;
+    if (files.stream().map(ListedFile::name).anyMatch(NamingScheme::mayWrap)) {
+      compareTimes(members);
+    } else if (!hasCounters) {
+      Map<String, List<ListedFile>> hours =
+          members.stream().collect(Collectors.groupingBy(NamingScheme::repeatableHour));
+      hours.remove("");
+      hours.values().forEach(this::compareTimes);
+    }
   }
 
+  /** Returns whether the numbers may begin again, as a day of the month or a process ID does. */
   private static boolean mayWrap(RotatedName name) {
     return name.isCounter() ? !name.lastDigits().matches("0|[1-9][0-9]{0,3}") : !name.hasDate();
+  }
+
+  private static String repeatableHour(ListedFile file) {
+    Matcher time = REPEATABLE_TIME.matcher(String.join("", file.name().digits()));
+    return time.matches() ? time.group(1) : "";
+  }
+
+  private void compareTimes(List<ListedFile> sorted) {
+    Map<Boolean, ListedFile> newestByForm = new HashMap<>();
+    for (ListedFile file : sorted.stream().filter(each -> each.size() > 0).toList()) {
+      for (ListedFile earlier : newestByForm.values()) {
+        long tolerance = earlier.isCompressed() ? Listing.COMPRESSION_OVERLAP.toMillis() : 0;
+        if (earlier.wasWrittenAfter(file) && earlier.millisAfter(file) > tolerance) {
+          newerBefore.put(file, earlier);
+        }
+      }
+      newestByForm.merge(file.isCompressed(), file, (old, it) -> old.isNewerThan(it) ? old : it);
+    }
   }
 
   private List<ListedFile> withDistinctNumbers(List<ListedFile> files) {
@@ -127,30 +153,9 @@ final class NamingScheme {
     return hasCounters;
   }
 
-  /**
-   * Returns a member whose name is on one side of a file, and whose time is on the other. Only
-   * names that may wrap around or repeat an hour need that check.
-   */
-  Optional<ListedFile> findMisplaced(ListedFile file) {
-    int index = members.indexOf(file);
-    for (int at = 0; at < members.size() && file.size() > 0; at++) {
-      ListedFile other = members.get(at);
-      ListedFile earlier = at < index ? other : file;
-      ListedFile later = at < index ? file : other;
-      long tolerance = earlier.isCompressed() ? Listing.COMPRESSION_OVERLAP.toMillis() : 0;
-      if (other.size() > 0
-          && earlier.wasWrittenAfter(later)
-          && earlier.millisAfter(later) > tolerance
-          && (mayWrap || (!hasCounters && isInRepeatableHour(file, other)))) {
-        return Optional.of(other);
-      }
-    }
-    return Optional.empty();
-  }
-
-  private static boolean isInRepeatableHour(ListedFile one, ListedFile other) {
-    Matcher time = REPEATABLE_TIME.matcher(String.join("", one.name().digits()));
-    return time.matches() && String.join("", other.name().digits()).startsWith(time.group(1));
+  /** Returns a newer member with an earlier name, if the names leave doubt. */
+  Optional<ListedFile> findNewerBefore(ListedFile member) {
+    return Optional.ofNullable(newerBefore.get(member));
   }
 
   /** Returns whether only their counters give the order of two members. */

@@ -249,8 +249,8 @@ final class RotationOrder {
               + " and before that of the current file. Then restart the task.",
           scheme.members().get(0), scheme.members().get(scheme.members().size() - 1));
     }
-    Optional<ListedFile> misplaced = scheme(index).flatMap(its -> its.findMisplaced(get(index)));
-    return misplaced.isPresent() ? contradiction(misplaced.get(), get(index)) : new Found<>(index);
+    Optional<ListedFile> newer = scheme(index).flatMap(its -> its.findNewerBefore(get(index)));
+    return newer.isPresent() ? contradiction(newer.get(), get(index)) : new Found<>(index);
   }
 
   private static Lookup<Integer> contradiction(ListedFile one, ListedFile other) {

@@ -9,6 +9,8 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +56,10 @@ final class UnreadFiles {
       report(suspect, order, file);
     }
     passed = nowPassed;
-    reported.retainAll(order.listing.paths());
+    reported.retainAll(
+        Stream.concat(order.files().stream(), order.listing.unnumbered().stream())
+            .map(ListedFile::path)
+            .collect(Collectors.toSet()));
     known = new HashMap<>();
     order.files().forEach(each -> known.put(each.name().stem(), each));
   }
@@ -74,6 +79,8 @@ final class UnreadFiles {
       if (reported.contains(file.path()) || order.isCopy(file)) {
         return;
       }
+    } catch (Listing.OutdatedException e) {
+      return; // The next listing shows what has become of it.
     } catch (AccessDeniedException e) {
       // It may have lines of the log.
     }
