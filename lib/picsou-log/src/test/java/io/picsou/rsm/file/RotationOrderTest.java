@@ -219,7 +219,8 @@ class RotationOrderTest extends RotationFixture {
       restart();
     }
 
-    assertThat(readWarnings()).isEmpty();
+    // Only a running source knows that it has read those files.
+    assertThat(readWarnings()).hasSize(restarts ? 2 : 0);
     assertCopies(400);
   }
 
@@ -248,6 +249,60 @@ class RotationOrderTest extends RotationFixture {
     restart();
 
     assertStopsBefore(201, UNDECIDED);
+  }
+
+  @Test
+  void anEditedPreviousFileStopsTheSourceIfTheCountersMayGoEitherWay() throws Exception {
+    beginWith("a-1.txt.1", "a-1.txt");
+    read();
+    Files.move(log.path, named(".2"));
+    write("a-1.txt.3", 2);
+    write("a-1.txt", 3);
+    edit(named(".1"));
+    restart();
+
+    assertStopsBefore(201, UNDECIDED);
+  }
+
+  @Test
+  void anOlderFileShowsTheDirectionIfThePreviousOneIsEdited() throws Exception {
+    beginWith("a-1.txt.2", "a-1.txt.1", "a-1.txt");
+    read();
+    edit(named(".1"));
+    Files.move(named(".2"), named(".3"));
+    Files.move(named(".1"), named(".2"));
+    Files.move(log.path, named(".1"));
+    write("a-1.txt", 3);
+    restart();
+
+    assertCopies(400);
+  }
+
+  @Test
+  void aDecompressedFirstFileDoesNotLookLikeDelayedCompression() throws Exception {
+    beginWith("a-1.txt.1", "a-1.txt.2.gz", "a-1.txt.3.gz", "a-1.txt");
+
+    assertCopies(400);
+  }
+
+  @Test
+  void aLaterFileWithAnEarlierDateStopsARunningSource() throws Exception {
+    beginWith("a-1.txt.20270102", "a-1.txt.20270103");
+    read();
+    write("a-1.txt.20261104", 2);
+    write("a-1.txt.20270105", 3);
+    assertStopsBefore(201, "imply another order");
+
+    Files.move(named(".20261104"), named(".20270104"));
+    restart();
+    assertCopies(400);
+  }
+
+  @Test
+  void aFileThatIsOlderThanItsNameIsReported() throws Exception {
+    beginWith("a-1.txt.20271230", "a-1.txt.20270101", "a-1.txt");
+
+    assertThat(readWarnings()).singleElement().asString().contains("only its name places it");
   }
 
   @Test
@@ -319,7 +374,7 @@ class RotationOrderTest extends RotationFixture {
     read();
     write(name, 5);
 
-    assertThat(readWarnings()).singleElement().asString().contains(name, "is not read");
+    assertThat(readWarnings()).singleElement().asString().contains(name, "but is not read");
     assertThat(readWarnings()).isEmpty();
   }
 

@@ -19,7 +19,7 @@ import java.util.stream.IntStream;
  */
 final class NameOrder {
   /** A program that copies a directory is taken to need at most this time for each file. */
-  private static final Duration COPY_TIME = Duration.ofMillis(250);
+  private static final Duration COPY_TIME = Duration.ofSeconds(10);
 
   /** The rate that it is taken to reach within a file, which is 1 MB/s. */
   private static final int COPIED_BYTES_PER_MILLI = 1_000;
@@ -81,12 +81,17 @@ final class NameOrder {
     }
     List<Reading> readings = narrow(possible, confirmed);
     Reading usual = readings.get(0);
-    Reading timed = readings.stream().min(Comparator.comparingLong(this::inversions)).orElseThrow();
-    if (timed.equals(usual) || hasDelayedCompression(usual)) {
+    Reading timed =
+        readings.stream()
+            .filter(each -> !sorted(each).equals(sorted(usual)))
+            .min(Comparator.comparingLong(this::inversions))
+            .orElse(usual);
+    long against = inversions(usual);
+    if (timed.equals(usual) || against == 0 || against < inversions(timed)) {
       return new Choice(usual, Basis.NAMES);
     }
     boolean mayBeEdited =
-        inversions(usual) == 1
+        against == 1
             && recorded.previous().isComplete()
             && confirmed.isEmpty()
             && files.stream().anyMatch(each -> each.name().lastNumber() <= 1);
@@ -94,9 +99,14 @@ final class NameOrder {
     List<Path> paths = sorted(timed).stream().map(ListedFile::path).toList();
     boolean followsNames = usual.countsDown() || paths.equals(paths.stream().sorted().toList());
     boolean mayBeCopy = followsNames && (mayBeCopied(files) || isCurrentOlder(timed));
-    return inversions(timed) > 0 || mayBeEdited || mayBeCopy
-        ? new Choice(usual, Basis.UNDECIDED)
-        : new Choice(timed, Basis.TIMES);
+    if (inversions(timed) == 0 && !mayBeEdited && !mayBeCopy) {
+      return new Choice(timed, Basis.TIMES);
+    }
+    boolean isUsualKnown =
+        usual.countsDown()
+            ? hasDelayedCompression() || (hasOlderFollower(timed) && !hasOlderFollower(usual))
+            : against == inversions(timed);
+    return new Choice(usual, isUsualKnown ? Basis.NAMES : Basis.UNDECIDED);
   }
 
   /** Returns the readings that the names allow, the usual one first. */
@@ -176,10 +186,22 @@ final class NameOrder {
   }
 
   /** Returns whether only the newest file is uncompressed, as with logrotate's delaycompress. */
-  private boolean hasDelayedCompression(Reading reading) {
-    return reading.countsDown()
-        && files.stream().allMatch(each -> each.isCompressed() == (each.name().lastNumber() > 1))
+  private boolean hasDelayedCompression() {
+    return files.stream().allMatch(each -> each.isCompressed() == (each.name().lastNumber() > 1))
         && files.stream().anyMatch(each -> !each.isCompressed());
+  }
+
+  /**
+   * An edit makes a file newer, so it cannot explain an unread one that is older than the source's.
+   */
+  private boolean hasOlderFollower(Reading reading) {
+    return recorded.own().stream()
+        .filter(own -> recorded.own().size() == 1 && files.contains(own))
+        .anyMatch(
+            own ->
+                sorted(reading).stream()
+                    .anyMatch(
+                        later -> reading.compare(own, later) < 0 && own.wasWrittenAfter(later)));
   }
 
   /** The newest rotated file may have been compressed after the last write to the current one. */

@@ -167,12 +167,12 @@ public final class RotationCursor implements Closeable {
     Lookup<Integer> found =
         checkPrevious(listed, index, previous, previousFile)
             .then(listed::checkRecord)
+            .then(own -> unread.update(listed, own))
             .then(listed::follower);
     if (previousFile.isEmpty()) {
       previousFile = listed.predecessor(index).stream().mapToObj(listed::get).findAny();
     }
     see(listed.get(index));
-    unread.update(listed, index);
     hold(listed, index, found);
     return found;
   }
@@ -266,17 +266,7 @@ public final class RotationCursor implements Closeable {
    */
   public void advance(long finishedBytes) throws IOException {
     FileView later = following.orElseThrow();
-    RotatedName name = later.file().name();
-    if (seen.isRotated()
-        && later.file().isRotated()
-        && !(seen.name().isTemporary() || name.isTemporary())
-        && !seen.name().shape().equals(name.shape())) {
-      LOG.warn(
-          "{} continues with {}, although only its modification time places it after {}",
-          directory.current,
-          later.file(),
-          seen);
-    }
+    warnOfDoubt(later.file());
     try (FileView finished = file) {
       previous = Predecessor.of(finished.grown().head(), finishedBytes, seen.modified());
       previousFile = Optional.of(seen);
@@ -284,6 +274,23 @@ public final class RotationCursor implements Closeable {
       enter(later);
     }
     findInLastListing();
+  }
+
+  private void warnOfDoubt(ListedFile later) {
+    if (!seen.isRotated()
+        || !later.isRotated()
+        || seen.name().isTemporary()
+        || later.name().isTemporary()) {
+      return;
+    }
+    String message = "{} continues with {}, although only its {} places it after {}";
+    if (!seen.name().shape().equals(later.name().shape())) {
+      LOG.warn(message, directory.current, later, "modification time", seen);
+    } else if (!seen.name().isCounter()
+        && seen.wasWrittenAfter(later)
+        && seen.millisAfter(later) > Listing.COMPRESSION_OVERLAP.toMillis()) {
+      LOG.warn(message, directory.current, later, "name", seen);
+    }
   }
 
   private void enter(FileView view) throws IOException {

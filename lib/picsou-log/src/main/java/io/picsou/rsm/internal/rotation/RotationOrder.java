@@ -235,6 +235,11 @@ final class RotationOrder {
         .orElse("");
   }
 
+  /** Returns whether a file's name has no counter, and so never changes. */
+  boolean isDated(int index) {
+    return scheme(index).filter(its -> !its.hasCounters()).isPresent();
+  }
+
   boolean isUndecided(int index) {
     return scheme(index).filter(its -> its.basis() == NameOrder.Basis.UNDECIDED).isPresent();
   }
@@ -253,7 +258,7 @@ final class RotationOrder {
     return newer.isPresent() ? contradiction(newer.get(), get(index)) : new Found<>(index);
   }
 
-  private static Lookup<Integer> contradiction(ListedFile one, ListedFile other) {
+  static Lookup<Integer> contradiction(ListedFile one, ListedFile other) {
     return Lookup.blocked(
         "The names of %s and %s imply another order than their modification times or than the"
             + " order in which they were read. Restore their names and times, or move away the"

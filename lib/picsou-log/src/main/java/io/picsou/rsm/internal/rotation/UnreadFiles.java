@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Remembers the files that a source has passed, and warns once of each file that matches the
- * pattern, has new lines, and will not be read.
+ * pattern, may have new lines, and will not be read.
  */
 final class UnreadFiles {
   private static final Logger LOG = LoggerFactory.getLogger(UnreadFiles.class);
@@ -31,11 +31,13 @@ final class UnreadFiles {
     return passed.contains(file.path());
   }
 
-  /** Takes the next listing, in which the source is at an index. */
-  void update(RotationOrder order, int own) throws IOException {
+  /**
+   * Takes the next listing, in which the source is at an index. Finds that index, unless a later
+   * file has got an earlier date, so that continuing would skip it.
+   */
+  Lookup<Integer> update(RotationOrder order, int own) throws IOException {
     ListedFile file = order.get(own);
     List<ListedFile> ignored = new ArrayList<>(order.listing.unnumbered());
-    List<ListedFile> suspects = new ArrayList<>();
     Set<Path> nowPassed = new HashSet<>();
     // At the start, only the record shows which files were not there when the source passed.
     int lastRead = known.isEmpty() ? order.findDistantPredecessor(own).orElse(own) : own;
@@ -47,31 +49,36 @@ final class UnreadFiles {
       }
       if (isSkipped || (index != own && order.isExtra(index, file))) {
         ignored.add(other);
-      } else if (index < own && (index > lastRead || hasNewLines(order, index))) {
-        suspects.add(other);
+      } else if (index < own) {
+        ListedFile before = known.get(other.name().stem());
+        boolean isUnknown = before == null && order.isDated(index);
+        boolean mayBeLater = isUnknown && file.isRotated() && other.wasWrittenAfter(file);
+        if (mayBeLater && !known.isEmpty() && !order.isCopy(other)) {
+          return RotationOrder.contradiction(other, file);
+        }
+        boolean hasGrown =
+            before != null
+                && hasPassed(other)
+                && other.hasKeyOf(before)
+                && other.size() > before.size();
+        if (index > lastRead || mayBeLater || hasGrown || (isUnknown && !known.isEmpty())) {
+          report(other, order, file);
+        }
       }
     }
-    ignored.stream().filter(other -> other.wasWrittenAfter(file)).forEach(suspects::add);
-    for (ListedFile suspect : suspects) {
-      report(suspect, order, file);
+    for (ListedFile other : ignored) {
+      if (other.wasWrittenAfter(file)) {
+        report(other, order, file);
+      }
     }
     passed = nowPassed;
-    reported.retainAll(
-        Stream.concat(order.files().stream(), order.listing.unnumbered().stream())
-            .map(ListedFile::path)
-            .collect(Collectors.toSet()));
     known = new HashMap<>();
     order.files().forEach(each -> known.put(each.name().stem(), each));
-  }
-
-  /** Returns whether a file has grown or appeared since the last listing. */
-  private boolean hasNewLines(RotationOrder order, int index) {
-    ListedFile file = order.get(index);
-    ListedFile before = known.get(file.name().stem());
-    if (before == null) {
-      return !known.isEmpty() && order.scheme(index).filter(its -> !its.hasCounters()).isPresent();
-    }
-    return hasPassed(file) && file.hasKeyOf(before) && file.size() > before.size();
+    reported.retainAll(
+        Stream.concat(order.files().stream(), ignored.stream())
+            .map(ListedFile::path)
+            .collect(Collectors.toSet()));
+    return new Lookup.Found<>(own);
   }
 
   private void report(ListedFile file, RotationOrder order, ListedFile own) throws IOException {
@@ -86,9 +93,9 @@ final class UnreadFiles {
     }
     reported.add(file.path());
     LOG.warn(
-        "{} matches file.rotated.pattern and has new content, but its name does not place it after"
-            + " {}, so it is not read. If it has lines of this log, the copies lack them. See"
-            + " docs/connectors/rotation.md#conditions",
+        "{} matches file.rotated.pattern and has been written, but is not read, because its name"
+            + " does not place it after {}. Unless it was only edited or restored, the copies may"
+            + " lack its lines. See docs/connectors/rotation.md#conditions",
         file,
         own);
   }
