@@ -224,7 +224,8 @@ final class RotationFollower extends PollingReader {
       throw new ReplacedLogException(
           describe("The log's first file is gone, so its lines cannot be counted from the start."));
     }
-    fields = fields.with(firstLines.buildForText());
+    LogFingerprint grown = fields.fingerprint().merge(firstLines.buildForText());
+    fields = new RotationFields(fields.first(), fields.inode(), cursor.previous(), grown);
     last = frame.last();
     hasNewOffset = true;
     if (state.is(Cause.PENDING)) {

@@ -265,6 +265,30 @@ class RotationOrderTest extends RotationFixture {
   }
 
   @Test
+  void aRunningSourceRecordsThePreviousFileAsItWasEdited() throws Exception {
+    beginWith("a-1.txt.1", "a-1.txt");
+    read();
+    edit(named(".1"));
+    read();
+    Files.move(named(".1"), named(".2"));
+    Files.move(log.path, named(".1"));
+    write("a-1.txt", 2);
+
+    assertCopies(300);
+  }
+
+  @Test
+  void aLaterArchiveWithAnEarlierDateStopsARestartedSource() throws Exception {
+    beginWith("a-1.txt.20270102.gz", "a-1.txt.20270103.gz");
+    read();
+    write("a-1.txt.20261104.gz", 2);
+    write("a-1.txt", 3);
+    restart();
+
+    assertStopsBefore(201, "imply another order");
+  }
+
+  @Test
   void anOlderFileShowsTheDirectionIfThePreviousOneIsEdited() throws Exception {
     beginWith("a-1.txt.2", "a-1.txt.1", "a-1.txt");
     read();

@@ -261,10 +261,12 @@ class RotatorsIT {
       write(application, 1);
       Row row = new Row("", "app.log*", "");
       start(row);
-      for (int round = 0; round < 4; round++) {
+      // Log4j 2 keeps seven files, so it renumbers them from the third round on.
+      for (int files : List.of(3, 3, 3, 6)) {
         readAll();
         source.close();
-        write(application, 3);
+        source = null;
+        write(application, files);
         start(row);
       }
       readAll();

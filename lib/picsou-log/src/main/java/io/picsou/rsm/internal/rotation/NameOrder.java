@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 
 /**
@@ -98,7 +99,8 @@ final class NameOrder {
     // A copy is written in the order of the names, in which 10 may come before 9.
     List<Path> paths = sorted(timed).stream().map(ListedFile::path).toList();
     boolean followsNames = usual.countsDown() || paths.equals(paths.stream().sorted().toList());
-    boolean mayBeCopy = followsNames && (mayBeCopied(files) || isCurrentOlder(timed));
+    boolean mayBeCopy =
+        followsNames && !hasLostFirstFile(timed) && (mayBeCopied(files) || isCurrentOlder(timed));
     if (inversions(timed) == 0 && !mayBeEdited && !mayBeCopy) {
       return new Choice(timed, Basis.TIMES);
     }
@@ -202,6 +204,17 @@ final class NameOrder {
                 sorted(reading).stream()
                     .anyMatch(
                         later -> reading.compare(own, later) < 0 && own.wasWrittenAfter(later)));
+  }
+
+  /**
+   * Returns whether Log4j 2 has deleted the previous file, and renamed the source's to the first.
+   */
+  private boolean hasLostFirstFile(Reading reading) {
+    List<ListedFile> sorted = sorted(reading);
+    return sorted.size() == NamingScheme.LOG4J_MAX
+        && recorded.previous().isComplete()
+        && recorded.own().equals(Set.of(sorted.get(0)))
+        && sorted.get(0).changed().compareTo(sorted.get(sorted.size() - 2).modified()) >= 0;
   }
 
   /** The newest rotated file may have been compressed after the last write to the current one. */

@@ -4,7 +4,6 @@ import io.picsou.rsm.internal.FileOffset;
 import io.picsou.rsm.internal.rotation.FileView.Encoding;
 import io.picsou.rsm.internal.rotation.Lookup.Cause;
 import io.picsou.rsm.internal.rotation.Lookup.Found;
-import io.picsou.rsm.internal.rotation.Predecessor.Match;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,7 +47,7 @@ public final class RotationCursor implements Closeable {
   private volatile long rotatedBytesAhead;
   private Predecessor previous;
 
-  /** The file that {@link #previous} describes, if this cursor has seen it. */
+  /** The file before it in the last listing. */
   private Optional<ListedFile> previousFile = Optional.empty();
 
   /** The last listing, and the index of the next file with content in it. */
@@ -132,7 +131,10 @@ public final class RotationCursor implements Closeable {
     Optional<ListedFile> now = isQuiet ? seen.refresh() : Optional.empty();
     now.filter(file.file()::hasKeyOf).ifPresent(this::see);
     // Only a new name can follow a file that already has its final name.
-    isQuiet = now.isPresent() && !(seen.isRotated() && directory.hasChanged());
+    isQuiet =
+        now.isPresent()
+            && !(seen.isRotated() && directory.hasChanged())
+            && (previousFile.isEmpty() || previousFile.equals(previousFile.get().refresh()));
     return isQuiet ? directory.isQuietListingDue() : directory.isListingDue();
   }
 
@@ -165,35 +167,28 @@ public final class RotationCursor implements Closeable {
 
   private Lookup<Integer> lookAfter(RotationOrder listed, int index) throws IOException {
     Lookup<Integer> found =
-        checkPrevious(listed, index, previous, previousFile)
+        listed
+            .checkPredecessor(index)
             .then(listed::checkRecord)
             .then(own -> unread.update(listed, own))
             .then(listed::follower);
-    if (previousFile.isEmpty()) {
-      previousFile = listed.predecessor(index).stream().mapToObj(listed::get).findAny();
+    Optional<ListedFile> before =
+        listed.predecessor(index).stream().mapToObj(listed::get).findAny();
+    // Without a rotation, another file under the previous one's name is an edited copy of it.
+    if (!found.is(Cause.BLOCKED)
+        && listed.get(index).path().equals(seen.path())
+        && before.isPresent()
+        && previousFile
+            .filter(old -> old.path().equals(before.get().path()) && !old.hasKeyOf(before.get()))
+            .isPresent()) {
+      try (FileView edited = listed.listing.open(before.get())) {
+        previous = Predecessor.of(edited);
+      }
     }
+    previousFile = before;
     see(listed.get(index));
     hold(listed, index, found);
     return found;
-  }
-
-  /**
-   * Finds a file itself, unless the one before it has grown. An edited copy of that may be longer.
-   */
-  static Lookup<Integer> checkPrevious(
-      RotationOrder order, int index, Predecessor previous, Optional<ListedFile> previousFile)
-      throws IOException {
-    if (!order.isUndecided(index) && order.matchPredecessor(index) == Match.GROWN) {
-      ListedFile grown = order.get(order.predecessor(index).orElseThrow());
-      if (grown.isCompressed() || previousFile.orElse(grown).hasKeyOf(grown)) {
-        return Lookup.blocked(
-            "%s has grown beyond %d bytes after the source had continued in the next file, so the"
-                + " later bytes are not in the copies. To continue without them, remove the field"
-                + " previous_size from the offset.",
-            grown, previous.size());
-      }
-    }
-    return new Found<>(index);
   }
 
   /** Finds the position of an open file that has been compressed or deleted. */

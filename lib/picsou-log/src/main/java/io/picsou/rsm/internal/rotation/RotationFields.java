@@ -46,11 +46,6 @@ public record RotationFields(
     return offset.get(field) instanceof Number number ? number.longValue() : absent;
   }
 
-  /** Returns the fields with the longer of the two fingerprints. */
-  public RotationFields with(LogFingerprint grown) {
-    return new RotationFields(first, inode, previous, fingerprint.merge(grown));
-  }
-
   /** Returns the fields as an offset stores them. */
   public Map<String, Object> toMap() {
     return Map.ofEntries(

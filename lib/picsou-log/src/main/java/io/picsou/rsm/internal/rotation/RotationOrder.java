@@ -339,16 +339,28 @@ final class RotationOrder {
     return OptionalInt.empty();
   }
 
+  /** Finds the source's file itself, unless the one before it has grown. */
+  Lookup<Integer> checkPredecessor(int index) throws IOException {
+    if (isUndecided(index) || matchPredecessor(index) != Match.GROWN) {
+      return new Found<>(index);
+    }
+    return Lookup.blocked(
+        "%s has grown beyond %d bytes after the source had continued in the next file, so the"
+            + " later bytes are not in the copies. To continue without them, remove the field"
+            + " previous_size from the offset.",
+        get(predecessor(index).orElseThrow()), recorded.previous().size());
+  }
+
   /** Finds the source's file itself, unless this order would repeat the file before it. */
   Lookup<Integer> checkRecord(int index) throws IOException {
     int read = index < last() ? findDistantPredecessor(index).orElse(index) : index;
-    // The record has chosen the direction of counters, so there it is another file with equal
-    // lines.
-    boolean isCounted =
-        scheme(read).filter(NamingScheme::hasCounters).isPresent()
-            && scheme(read).equals(scheme(index));
-    return read > index && !isCounted && !wasPassed(read, files.get(index))
-        ? contradiction(files.get(read), files.get(index))
-        : new Found<>(index);
+    if (read <= index || wasPassed(read, get(index))) {
+      return new Found<>(index);
+    }
+    // Within one scheme, equal content alone may be that of a later file.
+    boolean isIt =
+        !scheme(read).equals(scheme(index))
+            || listing.match(get(read), recorded.previous()) == Match.SAME;
+    return isIt ? contradiction(get(read), get(index)) : new Found<>(index);
   }
 }

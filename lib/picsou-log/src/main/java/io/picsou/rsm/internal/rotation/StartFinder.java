@@ -10,7 +10,6 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -96,9 +95,7 @@ public final class StartFinder {
     } else {
       found = firstFrom(order, 0);
     }
-    return found
-        .then(index -> RotationCursor.checkPrevious(order, index, previous, Optional.empty()))
-        .then(index -> open(order, index, previous));
+    return found.then(order::checkPredecessor).then(index -> open(order, index, previous));
   }
 
   private Lookup<Integer> findBeginning(RotationOrder order) throws IOException {

@@ -53,7 +53,10 @@ final class UnreadFiles {
         ListedFile before = known.get(other.name().stem());
         boolean isUnknown = before == null && order.isDated(index);
         boolean mayBeLater = isUnknown && file.isRotated() && other.wasWrittenAfter(file);
-        if (mayBeLater && !known.isEmpty() && !order.isCopy(other)) {
+        // During a stop, an uncompressed file may have been edited, and any file copied.
+        if (mayBeLater
+            && (!known.isEmpty() || (other.isCompressed() && !NameOrder.mayBeCopied(order.files())))
+            && !order.isCopy(other)) {
           return RotationOrder.contradiction(other, file);
         }
         boolean hasGrown =
