@@ -210,6 +210,7 @@ class RotationOrderTest extends RotationFixture {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void anOldFileMayBeEdited(boolean restarts) throws Exception {
+    log.pass(DAY.multipliedBy(30_000)); // No change of a file seems to follow its last write.
     beginWith("a-1.txt.20270101", "a-1.txt.20270102", "a-1.txt.20270103");
     read();
     edit(named(".20270101"));
@@ -286,6 +287,30 @@ class RotationOrderTest extends RotationFixture {
     restart();
 
     assertStopsBefore(201, "imply another order");
+  }
+
+  @Test
+  void aLaterFileThatWasRenamedToAnEarlierDateStopsARestartedSource() throws Exception {
+    log.pass(DAY.multipliedBy(-10_000));
+    beginWith("a-1.txt.20270102", "a-1.txt.20270103");
+    read();
+    write("a-1.txt.20261104", 2);
+    write("a-1.txt", 3);
+    restart();
+
+    assertStopsBefore(201, "imply another order");
+  }
+
+  @Test
+  void aTemporaryFileIsNotTakenForAnEarlierArchiveThatBeginsAlike() throws Exception {
+    beginWith("a-1.txt.2027-01-03.1.gz");
+    for (int counter = 2; counter < 10; counter++) {
+      write("a-1.txt.2027-01-03." + counter + ".gz", counter - 1);
+    }
+    log.append(named(".2027-01-03.10812345678901.tmp"), "1\n");
+    log.append(log.path, "last\n");
+
+    assertThat(read()).hasSize(902).endsWith("900", "1", "last");
   }
 
   @Test

@@ -69,6 +69,13 @@ final class CompressedTwins {
       if (twin.encoding() == Encoding.OPAQUE) {
         return !plain.isNewerThan(compressed);
       }
+      // The digits of a temporary name also begin with the counters of earlier files.
+      if (plain.name().isTemporary()
+          && plain.isNewerThan(compressed)
+          && plain.size() < FileChecksum.WINDOW_BYTES
+          && twin.end().isPresent()) {
+        return false;
+      }
       byte[] head = listing.head(plain);
       byte[] twinHead = twin.head();
       if (twinHead.length < head.length) {

@@ -28,6 +28,9 @@ public record ListedFile(
   private static final String ATTRIBUTES =
       "unix:fileKey,dev,ino,size,lastModifiedTime,ctime,isRegularFile";
 
+  /** The longest step of the clock from which Linux takes the times of files. */
+  private static final int CLOCK_TICK_MILLIS = 10;
+
   /** Offsets store inodes, and JSON tools round numbers with more bits. */
   private static final long INODE_MASK = (1L << 52) - 1;
 
@@ -91,6 +94,11 @@ public record ListedFile(
    */
   boolean wasWrittenAfter(ListedFile other) {
     return isNewerThan(other) && (!isCompressed() || other.isCompressed());
+  }
+
+  /** Returns whether it was renamed, or its attributes were set, after its last write. */
+  boolean wasChangedAfterWriting() {
+    return changed.toMillis() - modified.toMillis() > CLOCK_TICK_MILLIS;
   }
 
   long millisAfter(ListedFile other) {

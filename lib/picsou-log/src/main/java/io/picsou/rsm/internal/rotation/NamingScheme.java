@@ -2,7 +2,6 @@ package io.picsou.rsm.internal.rotation;
 
 import java.io.IOException;
 import java.math.BigInteger;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -16,9 +15,6 @@ import java.util.stream.Collectors;
 final class NamingScheme {
   /** The number of files that Log4j 2 keeps of each period by default. */
   static final int LOG4J_MAX = 7;
-
-  /** The longest step of the clock from which Linux takes the times of files. */
-  private static final Duration CLOCK_TICK = Duration.ofMillis(10);
 
   /** A date with a day has this many digits. */
   private static final int DATE_DIGITS = 8;
@@ -208,9 +204,7 @@ final class NamingScheme {
             && (last + 1 == members.size() || !differByCounter(first, members.get(last + 1)));
     // A later gzip changes the files too, but keeps their modification times.
     ListedFile newest = members.get(last);
-    boolean wasCompressedLater =
-        newest.isCompressed()
-            && newest.changed().toMillis() - newest.modified().toMillis() > CLOCK_TICK.toMillis();
+    boolean wasCompressedLater = newest.isCompressed() && newest.wasChangedAfterWriting();
     // A chmod or a restore would also have changed the file of the earlier period.
     return isFullPeriod
         && !wasCompressedLater

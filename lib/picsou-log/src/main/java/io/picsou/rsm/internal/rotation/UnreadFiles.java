@@ -53,9 +53,8 @@ final class UnreadFiles {
         ListedFile before = known.get(other.name().stem());
         boolean isUnknown = before == null && order.isDated(index);
         boolean mayBeLater = isUnknown && file.isRotated() && other.wasWrittenAfter(file);
-        // During a stop, an uncompressed file may have been edited, and any file copied.
         if (mayBeLater
-            && (!known.isEmpty() || (other.isCompressed() && !NameOrder.mayBeCopied(order.files())))
+            && !(known.isEmpty() && mayBeRewritten(other, order))
             && !order.isCopy(other)) {
           return RotationOrder.contradiction(other, file);
         }
@@ -82,6 +81,12 @@ final class UnreadFiles {
             .map(ListedFile::path)
             .collect(Collectors.toSet()));
     return new Lookup.Found<>(own);
+  }
+
+  /** An edit leaves an uncompressed file that nothing has renamed since, unlike a rotation. */
+  private static boolean mayBeRewritten(ListedFile file, RotationOrder order) {
+    return !(file.isCompressed() || file.wasChangedAfterWriting())
+        || NameOrder.mayBeCopied(order.files());
   }
 
   private void report(ListedFile file, RotationOrder order, ListedFile own) throws IOException {
