@@ -15,12 +15,12 @@ import java.util.Map;
  * ordinary digests cannot show that before the next run, because each covers its run from the
  * start.
  *
- * <p>The sender must match two entries: the last verified one, and the last one before it that has
- * another payload. The first alone would match in a shifted log if a line repeats. Not thread-safe.
+ * <p>The sender must match the last two verified entries. A shifted log could do that if lines
+ * repeat, so neither may occur twice among the recent entries. Not thread-safe.
  */
 final class ShiftCheck {
-  /** The number of verified entries among which the check looks for two different payloads. */
-  static final int ENTRIES = 16;
+  /** The number of verified entries among which the last two must be unique. */
+  static final int ENTRIES = 256;
 
   /** Entries that are larger than this together are not kept. Their runs are short anyway. */
   private static final int MAX_BYTES = 1 << 20;
@@ -63,13 +63,14 @@ final class ShiftCheck {
 
   private List<Message.Run> digests() {
     List<Entry> entries = recent.stream().flatMap(part -> part.entries().stream()).toList();
-    Entry last = entries.get(entries.size() - 1);
-    for (int i = entries.size() - 2; i >= 0; i--) {
-      if (!Arrays.equals(entries.get(i).payload(), last.payload())) {
-        return new ArrayList<>(List.of(digest(entries.get(i).sequence()), digest(last.sequence())));
+    List<Message.Run> digests = new ArrayList<>();
+    for (Entry asked : entries.subList(Math.max(0, entries.size() - 2), entries.size())) {
+      byte[] payload = asked.payload();
+      if (entries.stream().filter(each -> Arrays.equals(each.payload(), payload)).count() == 1) {
+        digests.add(digest(asked.sequence()));
       }
     }
-    return new ArrayList<>();
+    return digests.size() == 2 ? digests : new ArrayList<>();
   }
 
   private Message.Run digest(long sequence) {

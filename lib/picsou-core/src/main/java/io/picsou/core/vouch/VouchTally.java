@@ -148,7 +148,7 @@ public final class VouchTally {
     for (Message.Run vouched : vouch.runs()) {
       if (voter < senders) {
         dissent.check(voter, vouched);
-        if (shifts.isPassedBy(voter, vouched)) {
+        if (shifts.isPassedBy(voter, vouched) && !isContested()) {
           outvoted.onConfirmed(voter, shifts.lastVerified());
         }
         recount();
@@ -350,7 +350,14 @@ public final class VouchTally {
 
   /** Returns the verified entries by whose digests an outvoted sender can regain its vote. */
   public List<Long> questionsFor(int sender) {
-    return shifts.lastVerified() == upTo ? shifts.questions(sender) : List.of();
+    return shifts.lastVerified() == upTo && !isContested() ? shifts.questions(sender) : List.of();
+  }
+
+  /** A regained vote may replace a missing sender, but must not decide between two others. */
+  private boolean isContested() {
+    Run run = runs.get(upTo + 1);
+    return run != null
+        && run.claims(upTo + 1).stream().filter(each -> !each.currentSenders.isEmpty()).count() > 1;
   }
 
   /** Returns whether the stored entry matches an agreed digest. */

@@ -24,6 +24,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -187,6 +188,28 @@ class SecondWrongSenderTest {
     readAll(ENTRIES - 1);
 
     assertThat(delivered).isEqualTo(log.subList(0, 1_099));
+  }
+
+  /** Both wrong logs match the last verified entries, whether or not sender 0 contradicts them. */
+  @ParameterizedTest
+  @CsvSource({"A A B B, 1, true", "A A B B, 1, false", "A B A B, 2, true", "A B A B, 2, false"})
+  void aPatternOfLinesDoesNotHideAShift(String pattern, int shift, boolean isFirstDown) {
+    List<String> log = new ArrayList<>(LOG);
+    List<String> lines = List.of(pattern.split(" ", -1));
+    for (int at = 0; at < lines.size(); at++) {
+      log.set(1_096 + at, lines.get(at));
+    }
+    for (int sender = 0; sender < 3; sender++) {
+      logs.set(sender, new ArrayList<>(log));
+    }
+    logs.get(1).addAll(1_040, Collections.nCopies(shift, "extra"));
+    logs.get(2).addAll(1_100, log.subList(1_100 - shift, 1_100));
+    readAll(1_100);
+
+    read[0] = isFirstDown ? -1 : read[0];
+    readAll(ENTRIES);
+
+    assertThat(delivered).isEqualTo(log.subList(0, 1_100));
   }
 
   @Test
