@@ -8,7 +8,6 @@ import io.picsou.connect.sink.internal.apply.RepairGuard;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.file.FileApplier;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -274,9 +273,8 @@ class CopyRepairTest {
 
   /** A copy of a file that is being written can end inside a line. */
   @ParameterizedTest
-  @CsvSource({"false, false", "true, false", "true, true"})
-  void aTextFileThatIsRenamedIntoPlaceMayEndInsideALine(boolean hasFailed, boolean rebalances)
-      throws IOException {
+  @ValueSource(booleans = {false, true})
+  void aTextFileThatIsRenamedIntoPlaceMayEndInsideALine(boolean hasFailed) throws IOException {
     copy("lines", 0, "b");
     if (hasFailed) {
       transfer(Arrays.copyOf(backup, 101), 101);
@@ -284,25 +282,24 @@ class CopyRepairTest {
     byte[] torn = Arrays.copyOf(whole, backup.length + bytesOf(3) + 1);
 
     Files.move(Files.write(directory.resolve("tmp"), torn), file, REPLACE_EXISTING);
-    if (rebalances) {
-      restart();
-    }
 
     assertResumes();
     assertThat(Path.of(file + ".damaged")).doesNotExist();
   }
 
-  /** The task may open the file as soon as the transfer has passed the checkpoint. */
-  @Test
-  void aTransferOfTextThatContinuesAfterTheTaskHasResumedDoesNoHarm() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTransferOfTextInPlaceMayStallAfterTheCheckpoint(boolean rebalances) throws IOException {
     copy("lines", 0, "b");
     int stall = backup.length + bytesOf(3) + 1;
-    try (OutputStream transfer = Files.newOutputStream(file)) {
-      transfer.write(whole, 0, stall);
-      assertResumes();
-      transfer.write(whole, stall, bytesOf(20));
+    Files.write(file, Arrays.copyOf(whole, stall));
+    retry();
+    if (rebalances) {
+      restart();
     }
+    assertThat(file).hasBinaryContent(Arrays.copyOf(whole, stall));
 
+    Files.write(file, Arrays.copyOfRange(whole, stall, whole.length), APPEND);
     assertResumes();
   }
 

@@ -9,6 +9,7 @@ import io.picsou.rsm.internal.LockedLogException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Instant;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -22,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * half-written replacement. A transfer can stall for any time, so only the file itself is evidence.
  * If another program has changed the file, it must end with a complete entry. If the file has
  * failed or was seen unfinished, it must also have regained its length, unless a rename has
- * replaced it. Any other text file need only reach its checkpoint.
+ * replaced it. A text file that the task has seen replaced need only reach its checkpoint.
  *
  * <p>A rebalance can start another task at any moment. An empty file beside the copy tells that
  * task that a torn tail may be the end of a transfer. It is deleted when the copy has been opened.
@@ -62,6 +63,9 @@ public final class RepairGuard {
   private final Instant started = Instant.now();
   private Cause cause = Cause.NONE;
 
+  /** Identifies the file that the task has last opened, or is null. */
+  private Object openedKey;
+
   /** The state in which the task has left a copy that has failed or was changed. */
   private CopyState left;
 
@@ -94,10 +98,11 @@ public final class RepairGuard {
       requireNoRepair(found);
     }
     try {
-      EntryApplier opened = opener.get();
+      EntryApplier applier = opener.get();
+      openedKey = fileKey();
       cause = Cause.NONE;
       setFlag(false);
-      return opened;
+      return applier;
     } catch (LockedLogException e) {
       cause = Cause.NONE;
       throw e;
@@ -136,24 +141,28 @@ public final class RepairGuard {
       }
     } else if (cause == Cause.NONE || cause == Cause.MISSING) {
       // A disk that is mounted late has an old file, whose torn tail is that of a crash.
-      if (mayBeHalfWritten(found)
+      if (found.isTorn()
           && (cause == Cause.NONE || found.modified().toInstant().isAfter(started))) {
         throw unfinished(found);
       }
-    } else if (mayBeHalfWritten(found) || hasShrunkInPlace(found)) {
+    } else if ((found.isTorn() && !isRenamedText(found)) || hasShrunkInPlace(found)) {
       suspect = found;
       throw unfinished(found);
     }
   }
 
   /**
-   * A copy of a live text file can end inside a line. Its writer never truncates, and compares the
-   * bytes after the checkpoint, so it can complete that line.
+   * A copy of a live text file can end inside a line, which its writer completes. That is safe only
+   * if no program still writes the file, so it must be another one than this task has seen.
    */
-  private boolean mayBeHalfWritten(CopyState found) {
-    boolean reachesCheckpoint =
-        found.checkpointBytes() > 0 && found.bytes() >= found.checkpointBytes();
-    return found.isTorn() && !(isText && reachesCheckpoint && !isSuspect(found));
+  private boolean isRenamedText(CopyState found) {
+    Object seen = suspect == null ? openedKey : suspect.fileKey();
+    return isText
+        && !Files.isDirectory(copy)
+        && seen != null
+        && !seen.equals(found.fileKey())
+        && found.checkpointBytes() > 0
+        && found.bytes() >= found.checkpointBytes();
   }
 
   private boolean isSuspect(CopyState found) {
@@ -187,6 +196,14 @@ public final class RepairGuard {
       }
     } catch (IOException e) {
       LOG.debug("{} cannot be changed", flag, e);
+    }
+  }
+
+  private Object fileKey() {
+    try {
+      return Files.readAttributes(copy, BasicFileAttributes.class).fileKey();
+    } catch (IOException e) {
+      return null;
     }
   }
 
