@@ -2,6 +2,7 @@ package io.picsou.transport.endpoint;
 
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.quack.Quorum;
+import java.util.Arrays;
 
 /**
  * How far the logs of the connected senders reach, as their probes report it. It shows a receiver
@@ -11,6 +12,10 @@ final class ReportedEntries {
   private final long honestStake;
   private final Quorum quorum;
   private final long[] reported;
+
+  /** Until enough senders have reported, nothing shows that a single one is wrong. */
+  private boolean hasHadQuorum;
+
   private volatile long last;
 
   ReportedEntries(Cluster senders) {
@@ -21,7 +26,9 @@ final class ReportedEntries {
 
   void onProbe(int sender, long offered) {
     reported[sender] = offered;
-    last = quorum.reached(id -> reported[id], honestStake);
+    long vouched = quorum.reached(id -> reported[id], honestStake);
+    hasHadQuorum |= vouched > 0;
+    last = hasHadQuorum ? vouched : Arrays.stream(reported).max().orElse(0);
   }
 
   /** Senders may exit when they are done, so a receiver waits only for those that are connected. */
@@ -29,7 +36,7 @@ final class ReportedEntries {
     onProbe(sender, 0);
   }
 
-  /** Returns the last entry that a correct sender has. Any thread may call this. */
+  /** Returns the last entry that a correct sender may have. Any thread may call this. */
   long last() {
     return last;
   }

@@ -28,6 +28,17 @@ class ReportedEntriesTest {
   }
 
   @Test
+  void aSingleSenderIsAwaitedUntilAnotherOneHasReported() {
+    ReportedEntries entries = threeSenders(1);
+    entries.onProbe(1, 101);
+    assertThat(entries.last()).isEqualTo(101);
+
+    entries.onProbe(0, 100);
+    entries.onDisconnected(0);
+    assertThat(entries.last()).isZero();
+  }
+
+  @Test
   void aSenderThatHasExitedIsNotAwaited() {
     ReportedEntries entries = threeSenders(0);
     entries.onProbe(0, 100);
