@@ -7,6 +7,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
@@ -81,7 +82,10 @@ final class RotatedLog {
   private int rotations;
   private int ofDay;
   private long ticks;
-  private long millis = 1_800_000_000_000L;
+  private long directoryTicks;
+
+  /** This is in 2036, so that no real change of a file seems to follow its last write. */
+  private long millis = 2_100_000_000_000L;
 
   RotatedLog(Path directory, Rotator rotator) throws IOException {
     this.path = directory.resolve("a-1.txt");
@@ -115,6 +119,15 @@ final class RotatedLog {
     ticks++;
     millis += 100;
     Files.setLastModifiedTime(file, FileTime.fromMillis(millis));
+  }
+
+  /** Gives the directory a new time, so that a run does not depend on the kernel's clock. */
+  void touchDirectory() {
+    try {
+      Files.setLastModifiedTime(path.getParent(), FileTime.fromMillis(++directoryTicks));
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Moves the clock, which may go back. */

@@ -240,6 +240,7 @@ class RotationHistoryTest {
     private void beforeFileOperation() {
       if (rotating != null && random.nextInt(operationsPerStep) == 0) {
         rotating.step(1 + random.nextInt(4));
+        log.touchDirectory();
       }
     }
 
@@ -290,6 +291,7 @@ class RotationHistoryTest {
       if (recorded.isEmpty()) {
         return;
       }
+      log.touchDirectory();
       Offset anchor = recorded.get(random.nextInt(recorded.size()));
       long end = anchor.position().sequence();
       long after = random.nextLong(((Number) anchor.fields().get("first")).longValue(), end + 1);
@@ -351,6 +353,7 @@ class RotationHistoryTest {
 
     private void transfer(long afterNanos) {
       now += afterNanos;
+      log.touchDirectory();
       try {
         Frame frame = source.poll(1 + random.nextInt(2_000));
         if (frame != null) {

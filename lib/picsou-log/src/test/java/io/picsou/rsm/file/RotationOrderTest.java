@@ -210,7 +210,6 @@ class RotationOrderTest extends RotationFixture {
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void anOldFileMayBeEdited(boolean restarts) throws Exception {
-    log.pass(DAY.multipliedBy(30_000)); // No change of a file seems to follow its last write.
     beginWith("a-1.txt.20270101", "a-1.txt.20270102", "a-1.txt.20270103");
     read();
     edit(named(".20270101"));

@@ -309,7 +309,7 @@ final class RotationOrder {
             && scheme.isPresent()
             && !gaps.containsKey(index)
             && (!files.get(index).isRotated() || scheme.equals(scheme(index)));
-    return match == Match.GROWN && !isNeighbor && beginsWithPredecessor(index)
+    return match == Match.GROWN && !isNeighbor && (scheme.isEmpty() || beginsWithPredecessor(index))
         ? Match.OTHER
         : match;
   }

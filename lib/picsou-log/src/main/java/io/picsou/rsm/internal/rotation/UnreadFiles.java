@@ -41,6 +41,7 @@ final class UnreadFiles {
     Set<Path> nowPassed = new HashSet<>();
     // At the start, only the record shows which files were not there when the source passed.
     int lastRead = known.isEmpty() ? order.findDistantPredecessor(own).orElse(own) : own;
+    boolean hasTrueTime = file.isRotated() && !(known.isEmpty() && isOlderThanPrevious(order, own));
     for (int index = 0; index <= order.last(); index++) {
       ListedFile other = order.get(index);
       boolean isSkipped = index > own && order.wasPassed(index, file);
@@ -52,9 +53,9 @@ final class UnreadFiles {
       } else if (index < own) {
         ListedFile before = known.get(other.name().stem());
         boolean isUnknown = before == null && order.isDated(index);
-        boolean mayBeLater = isUnknown && file.isRotated() && other.wasWrittenAfter(file);
+        boolean mayBeLater = isUnknown && hasTrueTime && other.wasWrittenAfter(file);
         if (mayBeLater
-            && !(known.isEmpty() && mayBeRewritten(other, order))
+            && !(known.isEmpty() && mayBeRewritten(other, file))
             && !order.isCopy(other)) {
           return RotationOrder.contradiction(other, file);
         }
@@ -83,10 +84,16 @@ final class UnreadFiles {
     return new Lookup.Found<>(own);
   }
 
+  /** A copy of the directory begins with the current file, and a clock can be set back. */
+  private static boolean isOlderThanPrevious(RotationOrder order, int own) throws IOException {
+    return order.matchPredecessor(own).hasContent()
+        && order.get(order.predecessor(own).orElseThrow()).isNewerThan(order.get(own));
+  }
+
   /** An edit leaves an uncompressed file that nothing has renamed since, unlike a rotation. */
-  private static boolean mayBeRewritten(ListedFile file, RotationOrder order) {
+  private static boolean mayBeRewritten(ListedFile file, ListedFile own) {
     return !(file.isCompressed() || file.wasChangedAfterWriting())
-        || NameOrder.mayBeCopied(order.files());
+        || NameOrder.mayBeCopied(List.of(own, file));
   }
 
   private void report(ListedFile file, RotationOrder order, ListedFile own) throws IOException {
