@@ -20,7 +20,7 @@ import java.util.Map;
  */
 final class ShiftCheck {
   /** The number of verified entries among which the last two must be unique. */
-  static final int ENTRIES = 256;
+  static final int ENTRIES = 16;
 
   /** Entries that are larger than this together are not kept. Their runs are short anyway. */
   private static final int MAX_BYTES = 1 << 20;
