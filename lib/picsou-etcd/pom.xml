@@ -78,6 +78,13 @@
       <artifactId>picsou-testkit</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>io.picsou</groupId>
+      <artifactId>picsou-testkit</artifactId>
+      <version>${project.version}</version>
+      <type>test-jar</type>
+      <scope>test</scope>
+    </dependency>
     <!-- For the fixture SlowDisk. -->
     <dependency>
       <groupId>net.java.dev.jna</groupId>
