@@ -1,9 +1,13 @@
 package io.picsou.it.golden;
 
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
 
 /** Locates the golden files. */
@@ -48,6 +52,24 @@ final class Golden {
 
   static List<Path> releasesSince160() throws IOException {
     return releasesSince150().stream().filter(release -> !release.endsWith("1.5.0")).toList();
+  }
+
+  /**
+   * Returns the first of the releases that have the same recording.
+   *
+   * @param recording a file, or a directory of files
+   */
+  static List<Path> distinct(List<Path> releases, String recording) throws IOException {
+    Map<String, Path> byContent = new LinkedHashMap<>();
+    for (Path release : releases) {
+      Path path = release.resolve(recording);
+      StringBuilder content = new StringBuilder();
+      for (Path file : Files.isDirectory(path) ? dataFiles(path) : List.of(path)) {
+        content.append(file.getFileName()).append(Files.readString(file, ISO_8859_1));
+      }
+      byContent.putIfAbsent(content.toString(), release);
+    }
+    return List.copyOf(byContent.values());
   }
 
   /** Returns the files of a directory by name, without locks and settings. */

@@ -35,6 +35,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 class GoldenRecordsIT {
   @TempDir private Path directory;
 
+  static List<Path> algorandLogs() throws IOException {
+    return Golden.distinct(Golden.releases(), "algorand.jsonl");
+  }
+
+  static List<Path> textCopies() throws IOException {
+    return Golden.distinct(Golden.releasesSince120(), "text");
+  }
+
   @ParameterizedTest
   @MethodSource(Golden.RELEASES)
   void theFileSourceResumes(Path release) throws IOException {
@@ -49,7 +57,7 @@ class GoldenRecordsIT {
   }
 
   @ParameterizedTest
-  @MethodSource(Golden.RELEASES)
+  @MethodSource("algorandLogs")
   void theAlgorandSourceResumes(Path release) throws IOException {
     try (FakeAlgod node = FakeAlgod.start(Samples.algorandRounds(), 3)) {
       Map<String, String> settings = Tasks.with(node.settings(), "rsm.id", "a");
@@ -128,7 +136,7 @@ class GoldenRecordsIT {
   }
 
   @ParameterizedTest
-  @MethodSource(Golden.SINCE_1_2_0)
+  @MethodSource("textCopies")
   void theRunnerResumesFromItsOffsetsFile(Path release) throws IOException {
     Golden.copy(release.resolve("text"), directory);
     assertThat(directory.resolve("picsou.offsets")).content().contains("earlier", "checksum");

@@ -20,11 +20,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What one receiver delivers and reports if the logs of its three senders differ. */
 @Timeout(120)
+@Execution(ExecutionMode.CONCURRENT)
 class DifferingLogsIT {
   private static final int LINES = 3_000;
   private static final List<String> LOG =

@@ -103,6 +103,8 @@ class DuplicateCheckTest {
                         new byte[1],
                         List.of(new Header("picsou.proof", new byte[size]))))));
       }
+      copy.flush();
+      assertThat(copy.applied()).isEqualTo(1);
     }
   }
 
@@ -114,6 +116,8 @@ class DuplicateCheckTest {
     try (EntryApplier copy = open("records", 0)) {
       copy.apply(log);
       copy.apply(log.slice(2, 2));
+      copy.flush();
+      assertThat(copy.applied()).isEqualTo(2);
     }
   }
 }
