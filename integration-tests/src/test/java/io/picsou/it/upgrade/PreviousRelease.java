@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Assumptions;
  *     the jars of the command in {@code lib}
  */
 record PreviousRelease(Path directory) {
-  /** Release 1.7.0. */
-  private static final String COMMIT = "1a10186aaf1904178dab49931cbabe61f0725be5";
+  /** Release 1.8.0. */
+  private static final String COMMIT = "1e1ce597e22621920fbe73c14c5356303189bf87";
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final List<String> PLUGINS =

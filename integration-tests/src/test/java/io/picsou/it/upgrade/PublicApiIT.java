@@ -15,13 +15,15 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Checks with japicmp that the types in public-api.txt are source and binary compatible with the
  * {@link PreviousRelease}. It calls japicmp's library instead of its Maven plugin, because that
- * release is in no Maven repository.
+ * release is in no Maven repository. {@code make check} runs it.
  */
+@Tag("slow")
 class PublicApiIT {
   private static final Path WORK = TestFiles.workDirectory(PublicApiIT.class);
 
