@@ -8,6 +8,7 @@ import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.EtcdRevision;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -84,7 +85,7 @@ final class EtcdHistory {
                 "none/"));
     List<Entry> entries = new ArrayList<>();
     try (EtcdClient client = new EtcdClient(endpoint);
-        EtcdLogReader reader = EtcdLogReader.open(config, 0, null)) {
+        EtcdLogReader reader = EtcdLogReader.open(config, EtcdOffset.START)) {
       // A new cluster starts at revision 1, so entry k is revision k + 1.
       long last = client.revision() - 1;
       while (entries.size() < last) {

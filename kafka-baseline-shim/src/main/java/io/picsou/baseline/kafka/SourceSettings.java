@@ -5,6 +5,7 @@ import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import io.picsou.rsm.file.FileConfig;
 import io.picsou.rsm.file.FileLogReader;
 import io.picsou.rsm.generator.GeneratorReader;
@@ -84,7 +85,7 @@ final class SourceSettings {
   static LogSource source(AbstractConfig config) {
     return switch (config.getString(SOURCE)) {
       case FILE -> file(config);
-      case ETCD -> after -> EtcdLogReader.open(new EtcdConfig(config), after, null);
+      case ETCD -> after -> EtcdLogReader.open(new EtcdConfig(config), EtcdOffset.after(after));
       case GENERATOR ->
           after ->
               GeneratorReader.open(config.getInt(PAYLOAD_BYTES), after, config.getLong(ENTRIES));

@@ -8,7 +8,7 @@ import io.picsou.connect.config.SettingsGroup;
 import io.picsou.connect.config.internal.OffsetLinkSetting;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import io.picsou.transport.settings.SettingList;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -40,7 +40,7 @@ public final class EtcdSourceConnector extends AbstractSourceConnector {
               CLUSTER_ID,
               value -> value instanceof String,
               DIGEST,
-              value -> value instanceof String text && EtcdLogReader.isDigest(text),
+              value -> value instanceof String text && EtcdOffset.isDigest(text),
               SHIFT,
               value -> value instanceof Long || value instanceof Integer));
 

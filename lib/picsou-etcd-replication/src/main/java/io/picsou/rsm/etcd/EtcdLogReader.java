@@ -3,6 +3,7 @@ package io.picsou.rsm.etcd;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.etcd.internal.read.EtcdOffset;
+import io.picsou.rsm.etcd.internal.read.ReaderOptions;
 import java.time.Duration;
 
 /**
@@ -16,7 +17,11 @@ public final class EtcdLogReader implements CommittedLogReader {
   private final io.picsou.rsm.etcd.internal.read.EtcdLogReader delegate;
 
   private EtcdLogReader(EtcdConfig config, String rsmId, EtcdOffset after) {
-    this.delegate = io.picsou.rsm.etcd.internal.read.EtcdLogReader.open(config, rsmId, after);
+    this.delegate =
+        rsmId == null
+            ? io.picsou.rsm.etcd.internal.read.EtcdLogReader.open(config, after)
+            : io.picsou.rsm.etcd.internal.read.EtcdLogReader.open(
+                config, ReaderOptions.of(rsmId), after);
   }
 
   public static EtcdLogReader open(EtcdConfig config, long afterSequence, String clusterId) {
@@ -41,7 +46,7 @@ public final class EtcdLogReader implements CommittedLogReader {
   }
 
   public String digest(long sequence) {
-    return delegate.digest(sequence);
+    return delegate.offset(sequence).digest();
   }
 
   public EtcdPlace place(long sequence) {

@@ -14,6 +14,7 @@ import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import io.picsou.testkit.TcpProxy;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -327,7 +328,8 @@ class EtcdApplierIT extends SharedMemberFixture {
       throws InterruptedException {
     try (EtcdCluster a = EtcdCluster.start(source, 1);
         EtcdClient writer = new EtcdClient(a.endpoint(0));
-        EtcdLogReader reader = EtcdLogReader.open(ReaderRun.config(a.endpoint(0)), 0, null);
+        EtcdLogReader reader =
+            EtcdLogReader.open(ReaderRun.config(a.endpoint(0)), EtcdOffset.START);
         EtcdApplier applier = open("real")) {
       List<RequestOp> all = IntStream.range(0, 128).mapToObj(i -> putOp("real/" + i, "v")).toList();
       writer.txn(all);

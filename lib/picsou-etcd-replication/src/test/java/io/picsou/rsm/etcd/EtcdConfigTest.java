@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.util.HashMap;
 import java.util.List;
@@ -107,7 +108,7 @@ class EtcdConfigTest {
   @Test
   void aReaderTakesOneMember() {
     EtcdConfig config = EtcdConfig.of(Map.of("etcd.endpoints", "a:1,b:1"));
-    assertThatThrownBy(() -> EtcdLogReader.open(config, 0, null))
+    assertThatThrownBy(() -> EtcdLogReader.open(config, EtcdOffset.START))
         .isInstanceOf(ConfigException.class)
         .hasMessageContaining("exactly one");
   }

@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.picsou.core.entry.Entry;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,13 +61,13 @@ class EtcdHistoryIT {
     try (EtcdLogReader reader = open(0)) {
       ReaderRun.entries(reader, LAST - 1);
       clusterId = reader.clusterId();
-      digest = reader.digest(LAST - 1);
+      digest = reader.offset(LAST - 1).digest();
     }
   }
 
   private EtcdLogReader open(long after, String... settings) {
     EtcdConfig config = ReaderRun.config(cluster.endpoint(0), settings);
-    return EtcdLogReader.open(config, after, clusterId, digest);
+    return EtcdLogReader.open(config, new EtcdOffset(after, null, clusterId, digest));
   }
 
   private void write(int puts) {
@@ -182,7 +183,7 @@ class EtcdHistoryIT {
     digest = null;
     try (EtcdLogReader reader = open(LAST - 1)) {
       assertGoesOn(reader, LAST, LAST);
-      assertThat(reader.digest(LAST)).startsWith(LAST + 1 + ":").isNotEqualTo(known);
+      assertThat(reader.offset(LAST).digest()).startsWith(LAST + 1 + ":").isNotEqualTo(known);
     }
     restore(null);
     try (EtcdLogReader reader = open(LAST - 1)) {
@@ -214,7 +215,7 @@ class EtcdHistoryIT {
       assertThat(reader.read(1, Duration.ofSeconds(1))).isNull();
       client.delete("old3");
       assertGoesOn(reader, LAST, LAST);
-      digest = reader.digest(LAST);
+      digest = reader.offset(LAST).digest();
     }
     client.compact(LAST + 1);
     try (EtcdLogReader reader = open(LAST)) {

@@ -12,6 +12,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.picsou.core.entry.Entry;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -141,14 +142,14 @@ class EtcdLaggingMemberIT {
   private record Position(EtcdCluster cluster, long sequence, String clusterId, String digest) {
     EtcdLogReader open(int member, String... settings) {
       EtcdConfig config = ReaderRun.config(cluster.endpoint(member), settings);
-      return EtcdLogReader.open(config, sequence, clusterId, digest);
+      return EtcdLogReader.open(config, new EtcdOffset(sequence, null, clusterId, digest));
     }
   }
 
   private Position readAll(int member, long last) throws InterruptedException {
     try (EtcdLogReader reader = new Position(cluster, 0, null, null).open(member)) {
       ReaderRun.entries(reader, last);
-      return new Position(cluster, last, reader.clusterId(), reader.digest(last));
+      return new Position(cluster, last, reader.clusterId(), reader.offset(last).digest());
     }
   }
 

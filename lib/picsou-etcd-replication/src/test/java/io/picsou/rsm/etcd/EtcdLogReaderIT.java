@@ -8,6 +8,7 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import io.picsou.testkit.TcpProxy;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -45,7 +46,8 @@ class EtcdLogReaderIT {
   }
 
   private EtcdLogReader open(long after, String... settings) {
-    return EtcdLogReader.open(ReaderRun.config(proxy.endpoint(), settings), after, null);
+    return EtcdLogReader.open(
+        ReaderRun.config(proxy.endpoint(), settings), EtcdOffset.after(after));
   }
 
   private long write(int puts) throws Exception {
@@ -152,10 +154,10 @@ class EtcdLogReaderIT {
       assertThat(id).matches("[0-9a-f]+");
     }
     EtcdConfig config = ReaderRun.config(cluster.endpoint(0));
-    try (EtcdLogReader same = EtcdLogReader.open(config, 0, id)) {
+    try (EtcdLogReader same = EtcdLogReader.open(config, new EtcdOffset(0, null, id, null))) {
       assertDense(ReaderRun.entries(same, 1), 1, 1);
     }
-    try (EtcdLogReader other = EtcdLogReader.open(config, 0, "abc")) {
+    try (EtcdLogReader other = EtcdLogReader.open(config, new EtcdOffset(0, null, "abc", null))) {
       assertThatThrownBy(() -> ReaderRun.entries(other, 1))
           .isInstanceOf(RsmException.class)
           .hasMessageContaining("belongs to cluster " + id)
@@ -194,7 +196,7 @@ class EtcdLogReaderIT {
     proxy.close();
     String endpoint = proxy.endpoint();
     EtcdConfig config = ReaderRun.config(endpoint, EtcdConfig.UNREACHABLE_TIMEOUT, "300");
-    try (EtcdLogReader reader = EtcdLogReader.open(config, 0, null)) {
+    try (EtcdLogReader reader = EtcdLogReader.open(config, EtcdOffset.START)) {
       assertThatThrownBy(() -> ReaderRun.entries(reader, 1))
           .isInstanceOfSatisfying(RsmException.class, e -> assertThat(e.retriable()).isTrue())
           .hasMessageContaining(endpoint)

@@ -6,6 +6,7 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.testkit.TcpProxy;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ class EtcdReplicasIT {
     return () -> {
       List<Entry> entries = new ArrayList<>();
       EtcdConfig config = ReaderRun.config(cluster.endpoint(member), settings);
-      try (EtcdLogReader reader = EtcdLogReader.open(config, 0, null)) {
+      try (EtcdLogReader reader = EtcdLogReader.open(config, EtcdOffset.START)) {
         while (entries.size() < last.get()) {
           Frame frame = reader.read(1 << 20, Duration.ofMillis(100));
           if (frame != null) {
@@ -123,7 +124,7 @@ class EtcdReplicasIT {
             "200",
             EtcdConfig.UNREACHABLE_TIMEOUT,
             "400");
-    try (EtcdLogReader reader = EtcdLogReader.open(config, 0, null)) {
+    try (EtcdLogReader reader = EtcdLogReader.open(config, EtcdOffset.START)) {
       ReaderRun.entries(reader, 1);
       cluster.kill(1);
       cluster.kill(2);
@@ -180,7 +181,7 @@ class EtcdReplicasIT {
       while (applied < last.get()) {
         try (EtcdApplier applier = EtcdApplier.open(target, "a");
             EtcdLogReader reader =
-                EtcdLogReader.open(ReaderRun.config(from), applier.applied(), null)) {
+                EtcdLogReader.open(ReaderRun.config(from), EtcdOffset.after(applier.applied()))) {
           for (int i = 0; i < 50 && applier.applied() < last.get(); i++) {
             Frame frame = reader.read(20_000, Duration.ofMillis(100));
             if (frame != null) {
@@ -216,7 +217,7 @@ class EtcdReplicasIT {
   private static List<EtcdRevision.Operation> changes(String endpoint, long last, String forward)
       throws InterruptedException {
     EtcdConfig config = ReaderRun.config(endpoint, EtcdConfig.FORWARD_APPLIED, forward);
-    try (EtcdLogReader reader = EtcdLogReader.open(config, 0, null)) {
+    try (EtcdLogReader reader = EtcdLogReader.open(config, EtcdOffset.START)) {
       return ReaderRun.entries(reader, last).stream()
           .flatMap(entry -> EtcdRevision.decode(entry.payload()).operations().stream())
           .toList();

@@ -9,6 +9,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import io.picsou.transport.settings.PemFile;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -98,7 +99,7 @@ class EtcdSecurityIT {
       String[] login = {EtcdConfig.USER, "root", EtcdConfig.PASSWORD, "secret"};
       EtcdConfig config = ReaderRun.config(cluster.endpoint(0), login);
       try (EtcdApplier applier = EtcdApplier.open(config, "a");
-          EtcdLogReader reader = EtcdLogReader.open(config, 0, null)) {
+          EtcdLogReader reader = EtcdLogReader.open(config, EtcdOffset.START)) {
         applyOne(applier, 1);
         assertThat(ReaderRun.entries(reader, 1)).hasSize(1);
         cluster.kill(0);
@@ -124,7 +125,7 @@ class EtcdSecurityIT {
       enableAuthentication(cluster);
       String[] login = {EtcdConfig.USER, "root", EtcdConfig.PASSWORD, "wrong"};
       EtcdConfig config = ReaderRun.config(cluster.endpoint(0), login);
-      try (EtcdLogReader reader = EtcdLogReader.open(config, 0, null)) {
+      try (EtcdLogReader reader = EtcdLogReader.open(config, EtcdOffset.START)) {
         assertThatThrownBy(() -> ReaderRun.entries(reader, 1))
             .isInstanceOfSatisfying(RsmException.class, e -> assertThat(e.retriable()).isFalse())
             .hasMessageContaining("invalid user ID or password")
@@ -142,7 +143,7 @@ class EtcdSecurityIT {
       enableAuthentication(cluster);
       EtcdConfig config =
           ReaderRun.config(cluster.endpoint(0), EtcdConfig.UNREACHABLE_TIMEOUT, "500");
-      try (EtcdLogReader reader = EtcdLogReader.open(config, 0, null)) {
+      try (EtcdLogReader reader = EtcdLogReader.open(config, EtcdOffset.START)) {
         assertThatThrownBy(() -> ReaderRun.entries(reader, 1))
             .isInstanceOf(RsmException.class)
             .hasMessageContaining("user name is empty")
@@ -169,7 +170,7 @@ class EtcdSecurityIT {
       String named = "https://prod_etcd:" + cluster.port(0);
       for (String endpoint : List.of(cluster.endpoint(0), named)) {
         EtcdConfig config = ReaderRun.config(endpoint, more);
-        try (EtcdLogReader reader = EtcdLogReader.open(config, 0, null)) {
+        try (EtcdLogReader reader = EtcdLogReader.open(config, EtcdOffset.START)) {
           assertThat(ReaderRun.entries(reader, 1)).hasSize(1);
         }
       }
@@ -213,7 +214,7 @@ class EtcdSecurityIT {
       settings.put(EtcdConfig.ENDPOINTS, cluster.endpoint(0));
       EtcdConfig config = EtcdConfig.of(settings);
       try (EtcdApplier applier = EtcdApplier.open(config, "a");
-          EtcdLogReader reader = EtcdLogReader.open(config, 0, null)) {
+          EtcdLogReader reader = EtcdLogReader.open(config, EtcdOffset.START)) {
         applyOne(applier, 1);
         assertThat(ReaderRun.entries(reader, 1)).isNotEmpty();
       }

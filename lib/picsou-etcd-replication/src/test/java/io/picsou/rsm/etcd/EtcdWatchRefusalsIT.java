@@ -13,6 +13,7 @@ import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import java.nio.file.Path;
 import org.assertj.core.api.AbstractThrowableAssert;
 import org.junit.jupiter.api.AfterEach;
@@ -39,7 +40,7 @@ class EtcdWatchRefusalsIT {
 
   private AbstractThrowableAssert<?, ?> assertRefused(String... settings) {
     try (EtcdLogReader reader =
-        EtcdLogReader.open(ReaderRun.config(cluster.endpoint(0), settings), 0, null)) {
+        EtcdLogReader.open(ReaderRun.config(cluster.endpoint(0), settings), EtcdOffset.START)) {
       return assertThatThrownBy(() -> ReaderRun.entries(reader, 1))
           .isInstanceOfSatisfying(RsmException.class, e -> assertThat(e.retriable()).isFalse());
     }

@@ -17,6 +17,7 @@ import io.picsou.rsm.etcd.internal.client.EtcdErrors;
 import io.picsou.rsm.etcd.internal.client.EtcdMember;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import io.picsou.rsm.etcd.internal.watch.RangeWatch;
 import io.picsou.rsm.etcd.keys.KeyInterval;
 import java.nio.file.Path;
@@ -117,8 +118,9 @@ class GrpcProxyIT {
           .toList()
           .forEach(Futures::getUnchecked);
     }
-    try (EtcdLogReader first = EtcdLogReader.open(ReaderRun.config(proxy), 0, null);
-        EtcdLogReader second = EtcdLogReader.open(ReaderRun.config(proxy), 2_501, null)) {
+    try (EtcdLogReader first = EtcdLogReader.open(ReaderRun.config(proxy), EtcdOffset.START);
+        EtcdLogReader second =
+            EtcdLogReader.open(ReaderRun.config(proxy), EtcdOffset.after(2_501))) {
       assertThat(ReaderRun.entries(first, 2_500))
           .extracting(Entry::sequence)
           .isEqualTo(LongStream.rangeClosed(1, 2_500).boxed().toList());
@@ -146,7 +148,7 @@ class GrpcProxyIT {
     Etcdctl.save(cluster, backup);
     direct.put("k", "lost");
     EtcdConfig config = ReaderRun.config(proxy, EtcdConfig.STALL_TIMEOUT, "250");
-    try (EtcdLogReader reader = EtcdLogReader.open(config, 0, null);
+    try (EtcdLogReader reader = EtcdLogReader.open(config, EtcdOffset.START);
         RangeWatch watch = watch(config, "k")) {
       ReaderRun.entries(reader, 1);
       revisions(watch, 1, 2);
@@ -164,7 +166,7 @@ class GrpcProxyIT {
     Map.of("secret", "permission denied", "wrong", "login refused")
         .forEach(
             (password, message) -> {
-              try (EtcdLogReader reader = EtcdLogReader.open(guest(password), 0, null)) {
+              try (EtcdLogReader reader = EtcdLogReader.open(guest(password), EtcdOffset.START)) {
                 assertThatThrownBy(() -> ReaderRun.entries(reader, 1))
                     .hasMessageContaining(message)
                     .isInstanceOfSatisfying(

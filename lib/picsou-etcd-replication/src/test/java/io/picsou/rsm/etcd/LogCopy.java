@@ -7,6 +7,7 @@ import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import io.picsou.rsm.etcd.internal.read.EtcdOffset;
+import io.picsou.rsm.etcd.internal.read.ReaderOptions;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -102,11 +103,11 @@ public final class LogCopy implements AutoCloseable {
     NavigableMap<Long, EtcdOffset> places = new TreeMap<>(Map.of(offset.sequence(), offset));
     EtcdApplier applier = null;
     try (EtcdLogReader reader =
-        EtcdLogReader.open(source, log, connector, offset, maxRecordBytes)) {
+        EtcdLogReader.open(
+            source, new ReaderOptions(log, connector, replica, replicas, maxRecordBytes), offset)) {
       applier = target == null ? null : EtcdApplier.open(target, log);
-      reader.setReplica(source, log, replica, replicas);
       if (source.heartbeatInterval().isPresent()) {
-        reader.startHeartbeats(source, log);
+        reader.startHeartbeats();
       }
       carry(reader, applier, places);
     } catch (InterruptedException | RuntimeException | Error e) {

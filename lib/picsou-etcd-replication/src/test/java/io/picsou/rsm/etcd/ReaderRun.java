@@ -6,6 +6,7 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -31,7 +32,7 @@ public final class ReaderRun {
   }
 
   static List<Entry> entries(String endpoint, long after, long last) throws InterruptedException {
-    try (EtcdLogReader reader = EtcdLogReader.open(config(endpoint), after, null)) {
+    try (EtcdLogReader reader = EtcdLogReader.open(config(endpoint), EtcdOffset.after(after))) {
       return entries(reader, last);
     }
   }

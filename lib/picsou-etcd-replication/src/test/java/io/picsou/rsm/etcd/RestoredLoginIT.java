@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -37,7 +38,7 @@ class RestoredLoginIT {
               EtcdConfig.REQUEST_TIMEOUT,
               "3000");
       try (KvClient requests = new KvClient(config, Duration.ofMillis(500));
-          EtcdLogReader watch = EtcdLogReader.open(config, 0, null)) {
+          EtcdLogReader watch = EtcdLogReader.open(config, EtcdOffset.START)) {
         awaitAnswer(requests);
         assertThat(ReaderRun.entries(watch, REVISIONS)).hasSize(REVISIONS);
 

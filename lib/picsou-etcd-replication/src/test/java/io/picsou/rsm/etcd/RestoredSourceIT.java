@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import io.picsou.rsm.etcd.internal.read.EtcdOffset;
+import io.picsou.rsm.etcd.internal.read.ReaderOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -157,7 +158,8 @@ class RestoredSourceIT {
                 "fail",
                 EtcdConfig.ON_COMPACTION,
                 "snapshot"));
-    try (EtcdLogReader reader = EtcdLogReader.open(config, "new", EtcdOffset.START)) {
+    try (EtcdLogReader reader =
+        EtcdLogReader.open(config, ReaderOptions.of("new"), EtcdOffset.START)) {
       reader.requireBegunLog(begunAfter);
       await()
           .untilAsserted(

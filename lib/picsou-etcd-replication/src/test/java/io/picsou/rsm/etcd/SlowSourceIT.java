@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.PutRequest;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import io.picsou.rsm.etcd.internal.read.EtcdOffset;
+import io.picsou.rsm.etcd.internal.read.ReaderOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -38,7 +39,8 @@ class SlowSourceIT {
     try (EtcdCluster cluster = EtcdCluster.startOnSlowDisks(directory, 1, FSYNC, Map.of());
         EtcdClient client = cluster.client(0);
         EtcdLogReader reader =
-            EtcdLogReader.open(ReaderRun.config(cluster.endpoint(0)), "a", EtcdOffset.START)) {
+            EtcdLogReader.open(
+                ReaderRun.config(cluster.endpoint(0)), ReaderOptions.of("a"), EtcdOffset.START)) {
       long lease = client.grant(600);
       AtomicLong keys = new AtomicLong();
       // The writes overlap, but must not pile up in an etcd that lacks CPU time.

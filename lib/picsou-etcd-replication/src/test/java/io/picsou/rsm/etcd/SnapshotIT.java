@@ -6,6 +6,7 @@ import io.picsou.core.entry.Entry;
 import io.picsou.rsm.etcd.internal.config.SettingValues;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import io.picsou.rsm.etcd.internal.read.EtcdOffset;
+import io.picsou.rsm.etcd.internal.read.ReaderOptions;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -199,7 +200,7 @@ class SnapshotIT {
     long before = source.revision();
     EtcdConfig config = ReaderRun.config(from.endpoint(0));
     EtcdOffset position;
-    try (EtcdLogReader old = EtcdLogReader.open(config, 0, null)) {
+    try (EtcdLogReader old = EtcdLogReader.open(config, EtcdOffset.START)) {
       ReaderRun.entries(old, before - 1);
       compact();
       copy.start();
@@ -209,7 +210,8 @@ class SnapshotIT {
       ReaderRun.entries(old, last);
       position = old.offset(last);
     }
-    try (EtcdLogReader upgraded = EtcdLogReader.open(config, LogCopy.LOG, position)) {
+    try (EtcdLogReader upgraded =
+        EtcdLogReader.open(config, ReaderOptions.of(LogCopy.LOG), position)) {
       Entry next = ReaderRun.entries(upgraded, 1).get(0);
       assertThat(next.isStart()).isTrue();
       assertThat(copy.entries).containsKey(next.sequence());

@@ -5,6 +5,7 @@ import io.picsou.bench.workload.Payloads;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import io.picsou.rsm.file.FileLogReader;
 import java.nio.file.Path;
 import java.util.Map;
@@ -38,7 +39,8 @@ public record SourcePlan(
   /** Opens a reader for the entries after the given sequence. */
   public CommittedLogReader open(long after) {
     if (etcd != null) {
-      return EtcdLogReader.open(EtcdConfig.of(Map.of(EtcdConfig.ENDPOINTS, etcd)), after, null);
+      return EtcdLogReader.open(
+          EtcdConfig.of(Map.of(EtcdConfig.ENDPOINTS, etcd)), EtcdOffset.after(after));
     }
     return file == null
         ? new PayloadReader(payloads, after)

@@ -8,6 +8,7 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import io.picsou.rsm.etcd.internal.read.EtcdOffset;
+import io.picsou.rsm.etcd.internal.read.ReaderOptions;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -70,8 +71,12 @@ final class FakeLink implements AutoCloseable {
     try (EtcdLogReader reader =
             EtcdLogReader.open(
                 EtcdConfig.of(source).member(0),
-                source.get("rsm.id"),
-                link.substring(0, "a-to-b-".length()) + ConnectorRole.ETCD_SOURCE,
+                new ReaderOptions(
+                    source.get("rsm.id"),
+                    link.substring(0, "a-to-b-".length()) + ConnectorRole.ETCD_SOURCE,
+                    0,
+                    0,
+                    Long.MAX_VALUE),
                 position);
         EtcdApplier applier =
             EtcdApplier.open(EtcdConfig.of(active.get(1)), source.get("rsm.id"))) {

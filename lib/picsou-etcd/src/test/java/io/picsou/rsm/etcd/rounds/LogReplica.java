@@ -8,6 +8,7 @@ import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.etcd.internal.apply.StandbyApplier;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
+import io.picsou.rsm.etcd.internal.read.ReaderOptions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -60,9 +61,9 @@ final class LogReplica implements Instance {
   }
 
   private void read() throws InterruptedException {
-    try (EtcdLogReader reader = EtcdLogReader.open(source, log, topic.offset())) {
+    try (EtcdLogReader reader = EtcdLogReader.open(source, ReaderOptions.of(log), topic.offset())) {
       if (source.provesHistory()) {
-        reader.startHeartbeats(source, log); // They carry the anchors.
+        reader.startHeartbeats(); // They carry the anchors.
       }
       while (!stop) {
         Frame frame = reader.read(1 << 20, TICK);

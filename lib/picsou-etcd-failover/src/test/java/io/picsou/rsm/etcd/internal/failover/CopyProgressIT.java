@@ -11,6 +11,7 @@ import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
 import io.picsou.rsm.etcd.internal.read.EtcdOffset;
+import io.picsou.rsm.etcd.internal.read.ReaderOptions;
 import io.picsou.rsm.etcd.internal.records.Scope;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import java.nio.file.Path;
@@ -66,7 +67,8 @@ class CopyProgressIT {
   private static Set<Integer> percentagesOfCopy(Site primary, Site standby)
       throws InterruptedException {
     Set<Integer> seen = new LinkedHashSet<>();
-    try (EtcdLogReader reader = EtcdLogReader.open(primary.config(), "a", EtcdOffset.START);
+    try (EtcdLogReader reader =
+            EtcdLogReader.open(primary.config(), ReaderOptions.of("a"), EtcdOffset.START);
         EtcdApplier applier = EtcdApplier.open(standby.config(), "a")) {
       for (Optional<CopyProgress> now = CopyProgress.read(primary, standby);
           now.isPresent();

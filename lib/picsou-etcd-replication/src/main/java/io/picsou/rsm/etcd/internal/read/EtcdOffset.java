@@ -1,5 +1,7 @@
 package io.picsou.rsm.etcd.internal.read;
 
+import io.picsou.rsm.etcd.LastRevision;
+
 /**
  * The offset of a reader in the log of an etcd cluster. A source stores it in order to resume from
  * there. Immutable.
@@ -13,5 +15,15 @@ package io.picsou.rsm.etcd.internal.read;
  */
 public record EtcdOffset(long sequence, Long shift, String clusterId, String digest) {
   /** The beginning of any log. */
-  public static final EtcdOffset START = new EtcdOffset(0, null, null, null);
+  public static final EtcdOffset START = after(0);
+
+  /** The offset of an entry of which only the sequence number is known. */
+  public static EtcdOffset after(long sequence) {
+    return new EtcdOffset(sequence, null, null, null);
+  }
+
+  /** Whether a text has the form of a digest. */
+  public static boolean isDigest(String text) {
+    return LastRevision.isText(text);
+  }
 }
