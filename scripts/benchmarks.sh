@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # benchmarks.sh [NAME...] runs the named measurements of docs/benchmarks.md, or all published ones, which takes
 # about three hours on two CPUs. The name "claims" stands for all measurements of the paper's claims. Each one writes its
-# command, the version and its results to docs/results/NAME.txt. Those of picsou bench also write their rounds to NAME.json.
+# command, the version, the CPUs and its results to docs/results/NAME.txt. Those of picsou bench also write their rounds to NAME.json.
 # A failed measurement changes no file. At the end, the chart, the table of claims and the README's results are generated again.
 #
 # It needs an idle Linux machine, and root for shaped networks. The servers keep up to 12 GB on the disk of
@@ -152,7 +152,8 @@ for wanted in "$@"; do
   done
 done
 
-version="$(./picsou --version); $(nproc) CPUs; $(date -u +%F)"
+cpus="$(nproc) CPUs ($(LC_ALL=C lscpu | sed -n '/^Model name:/ { s/^[^:]*: *//p; q; }'))"
+version="$(./picsou --version); $cpus; $(date -u +%F)"
 work=$(mktemp -d)
 mkdir "$work/results"
 # Results enter the checkout only at the end, because a later build would report them as uncommitted changes.
