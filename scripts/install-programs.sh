@@ -41,6 +41,16 @@ suite_source() {
   echo "deb $mirror $APT_SUITE $components"
 }
 
+# Writes a script that runs the program of the same name in sbin, with the libraries that were unpacked beside it.
+write_launcher() {
+  cat >"$1" <<'END'
+#!/bin/sh
+usr=$(dirname "$0")/..
+LD_LIBRARY_PATH=$(echo "$usr"/lib/*-linux-*) exec "$usr/sbin/${0##*/}" "$@"
+END
+  chmod +x "$1"
+}
+
 unpack() {
   local package program
   for package in "$work"/*.deb; do
@@ -48,9 +58,9 @@ unpack() {
   done
   mkdir -p "$work/tree/usr/bin"
   for program in "${programs[@]}"; do
-    [ ! -e "$work/tree/usr/sbin/$program" ] || ln -sf "../sbin/$program" "$work/tree/usr/bin/"
-    { "$work/tree/usr/bin/$program" --version || "$work/tree/usr/bin/$program" version; } >/dev/null 2>&1 ||
-      die "the packaged $program does not run on this machine; put one on PATH"
+    [ ! -e "$work/tree/usr/sbin/$program" ] || write_launcher "$work/tree/usr/bin/$program"
+    { "$work/tree/usr/bin/$program" --version || "$work/tree/usr/bin/$program" version; } >"$work/log" 2>&1 ||
+      die "the packaged $program does not run on this machine; put one on PATH: $(tail -n 1 "$work/log")"
   done
   rm -rf "$home"
   mv "$work/tree" "$home"
