@@ -76,7 +76,7 @@ final class Replay implements AutoCloseable {
 
   private Position next;
 
-  /** The topic offsets that the running task may read. They are one file of a rotated log. */
+  /** The topic offsets that the running task may read. They are verified files of a rotated log. */
   private long spanFirst;
 
   private long spanEnd;
@@ -158,6 +158,13 @@ final class Replay implements AutoCloseable {
   }
 
   private List<SourceRecord> poll() throws InterruptedException {
+    if (task != null && wanted >= spanEnd) {
+      List<SourceRecord> polled = pollNextFile();
+      if (!polled.isEmpty()) {
+        return polled;
+      }
+      stopTask();
+    }
     if (task == null) {
       tried = state == State.SEARCHING ? wanted + (existing - wanted) / 2 : wanted;
       next = findStart();
@@ -165,6 +172,16 @@ final class Replay implements AutoCloseable {
       task = source.startAt(verifying ? index.newest() : next);
     }
     return Objects.requireNonNullElse(task.poll(), List.of());
+  }
+
+  /** Continuing in the next file saves a search of the directory. A failure proves nothing. */
+  private List<SourceRecord> pollNextFile() throws InterruptedException {
+    try {
+      return Objects.requireNonNullElse(task.poll(), List.of());
+    } catch (ConnectException e) {
+      log.debug("topic {}: the file of offset {} must be searched for", topic.name(), wanted, e);
+      return List.of();
+    }
   }
 
   private Position findStart() {
@@ -189,6 +206,10 @@ final class Replay implements AutoCloseable {
 
   /** Returns the wanted records of a batch, up to those that the topic holds. */
   private List<SinkRecord> select(Batch batch) {
+    if (batch.first() == spanEnd) {
+      spanEnd =
+          topic.rotationIndex().orElseThrow().verifiedEnd(batch.positionAfter(1)).orElse(spanEnd);
+    }
     long held = Math.min(topic.firstHeld(), spanEnd);
     List<SinkRecord> records = batch.between(wanted, held);
     if (!records.isEmpty()) {
@@ -198,9 +219,9 @@ final class Replay implements AutoCloseable {
     wanted = Math.max(wanted, Math.min(batch.end(), held));
     next = batch.endPosition();
     if (wanted >= spanEnd) {
-      stopTask();
       state = State.FROM_INDEX;
-    } else if (batch.end() > held) {
+    }
+    if (batch.end() > held) {
       stopTask();
     } else {
       index.passed(next);

@@ -125,6 +125,25 @@ final class RotationIndex {
             anchor.next()));
   }
 
+  /**
+   * Returns the topic offset after the file that a replay has entered, if that file ends with the
+   * bytes of its recorded offset. Otherwise the replay must search for the file.
+   *
+   * @param entered the position after the file's first line
+   */
+  synchronized Optional<Long> verifiedEnd(Position entered) {
+    // The checksum of an offset is that of its bytes, combined with its sequence number.
+    return Optional.ofNullable(lastInFile.ceilingEntry(entered.next()))
+        .map(Map.Entry::getValue)
+        .filter(last -> firstLine(entered) == entered.next() && isInSameFile(last, entered))
+        .filter(last -> number(last, "previous_size", 0) == number(entered, "previous_size", 0))
+        .filter(last -> number(last, "position", 0) == number(entered, "end_position", -1))
+        .filter(
+            last ->
+                (number(last, "checksum", 0) ^ last.next()) == number(entered, "end_checksum", -1))
+        .map(Position::next);
+  }
+
   private static boolean isInSameFile(Position one, Position other) {
     return firstLine(one) == firstLine(other);
   }

@@ -129,6 +129,33 @@ class RotatedReplayTest {
     copyAll();
   }
 
+  /** A search of the directory for each file takes several minutes. */
+  @Test
+  void aLostCopyGetsManyFilesInTime() throws IOException {
+    for (int day = 0; day < 1_500; day++) {
+      write(day, "order " + day + "\n");
+    }
+    copyAll();
+    Files.delete(copy());
+    Files.delete(Path.of(copy() + ".checkpoint"));
+
+    copyAll();
+  }
+
+  @Test
+  void aCopyStopsAtAFileThatWasEditedWithoutChangingItsSize() throws IOException {
+    writeDays(1);
+    copyAllAndBackUp();
+    for (int day = 1; day < 5; day++) {
+      write(day, lines(day));
+    }
+    copyAll();
+    Files.writeString(file(2), lines(2).replace("order 500", "ORDER 500"));
+    restoreCopy();
+
+    assertStops("is entry 601, but entry 401 belongs there");
+  }
+
   @Test
   void aCopyGetsItsLinesAfterTheFirstFilesAreDeleted() throws IOException {
     writeDays(4);

@@ -26,6 +26,8 @@ public final class FileSourceConnector extends AbstractSourceConnector {
                   POSITION,
                   CHECKSUM,
                   "position_seq",
+                  "end_position",
+                  "end_checksum",
                   "first",
                   "inode",
                   "previous_inode",

@@ -58,6 +58,11 @@ final class RotationFollower extends PollingReader {
   /** Whether line 1 must be that of the offset's fingerprint. An operator may name any line. */
   private final boolean verifiesFingerprint;
 
+  /** Whether lines are read again, so that offsets must identify the whole of their file. */
+  private final boolean isReplay;
+
+  private FileOffset fileEnd;
+
   /** Finds the last offset, if the file must be opened again. */
   private StartFinder finder;
 
@@ -106,6 +111,7 @@ final class RotationFollower extends PollingReader {
     this.finder = new StartFinder(directory, after, fields);
     this.fields = RotationFields.of(fields);
     this.verifiesFingerprint = !fields.containsKey(RotationFields.FILE);
+    this.isReplay = fields.containsKey(RotationFields.POSITION_SEQUENCE);
     this.skipUpTo = after.sequence();
   }
 
@@ -318,6 +324,7 @@ final class RotationFollower extends PollingReader {
     }
     fields =
         new RotationFields(first, view.file().inode(), cursor.previous(), fields.fingerprint());
+    fileEnd = isReplay ? view.end().orElseThrow() : null;
     position = after.position();
     checkedNanos = nanoTime.getAsLong();
   }
@@ -329,7 +336,7 @@ final class RotationFollower extends PollingReader {
 
   @Override
   public Map<String, Object> offsetFields() {
-    return fields.toMap();
+    return isReplay ? fields.toMap(fileEnd) : fields.toMap();
   }
 
   @Override

@@ -118,7 +118,7 @@ public final class FileView implements Closeable {
   }
 
   /** Returns the offset at the end, or nothing for a gzip file that is incomplete or damaged. */
-  Optional<FileOffset> end() throws IOException {
+  public Optional<FileOffset> end() throws IOException {
     if (!isGzip()) {
       return Optional.of(FileChecksum.read(channel, FileChecksum.TEXT, file.size()).offset(0));
     }

@@ -1,6 +1,8 @@
 package io.picsou.rsm.internal.rotation;
 
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.rsm.internal.FileOffset;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 
@@ -44,6 +46,14 @@ public record RotationFields(
 
   static long number(Map<String, ?> offset, String field, long absent) {
     return offset.get(field) instanceof Number number ? number.longValue() : absent;
+  }
+
+  /** Returns the fields for a replay, which compares the end of the file with a recorded offset. */
+  public Map<String, Object> toMap(FileOffset fileEnd) {
+    Map<String, Object> all = new HashMap<>(toMap());
+    all.put("end_position", fileEnd.position());
+    all.put("end_checksum", fileEnd.checksum());
+    return all;
   }
 
   /** Returns the fields as an offset stores them. */
