@@ -1,6 +1,8 @@
 package io.picsou.rsm.file;
 
+import static java.lang.Long.parseLong;
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.rsm.internal.FileOffset;
@@ -11,6 +13,7 @@ import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -164,6 +167,77 @@ class RotationOrderTest extends RotationFixture {
         .asString()
         .contains("a-1.txt.1 is taken to be older");
     assertCopies(400);
+  }
+
+  /** Starts without an offset. Each file is given as "name created modified changed" in seconds. */
+  private void beginWithTimes(String... oldestFirst) throws IOException {
+    List<String[]> files = Stream.of(oldestFirst).map(file -> file.split(" ", -1)).toList();
+    beginWith(files.stream().map(file -> file[0]).toArray(String[]::new));
+    List<String> times = List.of("creationTime", "lastModifiedTime", "ctime");
+    ObservedFileSystem observed =
+        new ObservedFileSystem(
+            () -> {},
+            (path, attributes) -> {
+              for (String[] file : files) {
+                for (int at = 0; at < times.size() && path.endsWith(file[0]); at++) {
+                  attributes.put(times.get(at), FileTime.from(parseLong(file[at + 1]), SECONDS));
+                }
+              }
+            });
+    reader.close();
+    reader = open(observed.wrap(log.path), observed.wrap(log.pattern()), offset, fields);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "a-1.txt.1 1 2 2, a-1.txt.2 2 3 3, a-1.txt.3 3 4 4, a-1.txt 4 5 5",
+    "a-1.txt.1 1 2 2, a-1.txt.2 2 3 3, a-1.txt.3 3 4 90, a-1.txt 90 90 90",
+    "a-1.txt.1 1 2 4, a-1.txt.2 2 3 4, a-1.txt.3 3 4 4, a-1.txt 4 5 5",
+    "a-1.txt.1.gz 2 2 2, a-1.txt.2.gz 3 3 3, a-1.txt.3.gz 4 5 5, a-1.txt 4 6 6"
+  })
+  void quickRotationsAreNotTakenForACopy(String first, String second, String third, String current)
+      throws Exception {
+    beginWithTimes(first, second, third, current);
+
+    assertCopies(400);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "copied first, a-1.txt.2 3 4 4, a-1.txt.1 2 3 3, a-1.txt 1 9 9",
+    "not copied, a-1.txt.2 3 4 4, a-1.txt.1 2 3 3, a-1.txt 8 9 9",
+    "rotated after the copy, a-1.txt.2 3 4 8, a-1.txt.1 2 3 8, a-1.txt 8 9 9",
+    "without a creation time, a-1.txt.2 4 4 4, a-1.txt.1 3 3 3, a-1.txt 5 5 5",
+    "older than an edit, a-1.txt.2 500 500 500, a-1.txt.1 100 190 200, a-1.txt 200 600 600"
+  })
+  void aFirstStartStopsIfNoRotationExplainsTheTimes(
+      String currentFileIs, String first, String second, String current) throws Exception {
+    beginWithTimes(first, second, current);
+
+    assertStopsBefore(1, UNDECIDED);
+  }
+
+  @Test
+  void anEditedFileMayBeTheNewerOneIfTheLastRotationHasNotRenamedTheOther() throws Exception {
+    beginWithTimes("a-1.txt.1 1 90 100", "a-1.txt.2 500 500 500", "a-1.txt 200 600 600");
+
+    assertCopies(300);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, a-1.txt.2 1 9 9, a-1.txt.1 2 9 9, a-1.txt 3 9 9",
+    "1, a-1-1.txt 1 9 9, a-1-2.txt 2 9 9, a-1.txt 3 9 9",
+    "1, a-1.txt.2 2 3 3, a-1.txt.1 1 8 8, a-1.txt 3 9 9",
+    "0, a-1.txt.2 1 2 3, a-1.txt.1 2 3 3, a-1.txt 3 9 9",
+    "0, a-1.txt.2.gz 9 9 9, a-1.txt.1 9 9 9, a-1.txt 9 9 9"
+  })
+  void theUsualDirectionIsReportedUnlessTheFilesShowIt(
+      int warnings, String first, String second, String current) throws Exception {
+    beginWithTimes(first, second, current);
+
+    assertThat(readWarnings()).hasSize(warnings).allMatch(line -> line.contains("to be older"));
+    assertCopies(300);
   }
 
   @ParameterizedTest
@@ -351,6 +425,42 @@ class RotationOrderTest extends RotationFixture {
     beginWith("a-1.txt.20271230", "a-1.txt.20270101", "a-1.txt");
 
     assertThat(readWarnings()).singleElement().asString().contains("only its name places it");
+  }
+
+  @Test
+  void anUncompressedFileThatIsSecondsOlderThanItsNameIsReported() throws Exception {
+    beginWithTimes("a-1.txt.20271230 1 2 2", "a-1.txt.20270101 2 3 3", "a-1.txt 3 4 4");
+
+    assertThat(readWarnings()).singleElement().asString().contains("only its name places it");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "a-1.txt-31-12-26 a-1.txt-01-01-27 a-1.txt-02-01-27",
+        "a-1.txt.20271031-024000 a-1.txt.20271031-021000"
+      })
+  void namesThatWrapAroundStopTheSourceBeforeItReadsALaterFile(String names) throws Exception {
+    beginWith(names.split(" "));
+
+    assertStopsBefore(1, "imply another order");
+  }
+
+  /** These are the names of java.util.logging with the pattern b-%g.txt. */
+  @Test
+  void countersGoDownIfTheCurrentFileHasTheCounterZero() throws Exception {
+    write("b-1.txt", 7);
+    write("b-0.txt", 0);
+    lines.clear();
+    reader.close();
+    Path path = log.path.resolveSibling("b-0.txt");
+    reader = open(path, path.resolveSibling("b-*.txt"), FileOffset.after(0), Map.of());
+    assertCopies(100);
+    Files.move(path.resolveSibling("b-1.txt"), path.resolveSibling("b-2.txt"));
+    Files.move(path, path.resolveSibling("b-1.txt"));
+    write("b-0.txt", 1);
+
+    assertCopies(200);
   }
 
   @Test

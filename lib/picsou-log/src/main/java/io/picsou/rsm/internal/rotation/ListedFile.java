@@ -13,6 +13,8 @@ import java.util.Optional;
  * A file of a rotated log, as it was when its directory was listed.
  *
  * @param key its device and inode, which another file can get once it is deleted and closed
+ * @param created when it was created, or the modification time if Java or the file system lacks
+ *     that
  * @param modified when it was last written, or compressed by a program that does not keep that time
  * @param changed when it was last written or renamed, or its attributes were changed
  */
@@ -22,11 +24,12 @@ public record ListedFile(
     long device,
     long inode,
     long size,
+    FileTime created,
     FileTime modified,
     FileTime changed,
     RotatedName name) {
   private static final String ATTRIBUTES =
-      "unix:fileKey,dev,ino,size,lastModifiedTime,ctime,isRegularFile";
+      "unix:fileKey,dev,ino,size,creationTime,lastModifiedTime,ctime,isRegularFile";
 
   /** The longest step of the clock from which Linux takes the times of files. */
   private static final int CLOCK_TICK_MILLIS = 10;
@@ -52,6 +55,7 @@ public record ListedFile(
             (Long) found.get("dev"),
             (Long) found.get("ino") & INODE_MASK,
             (Long) found.get("size"),
+            (FileTime) found.get("creationTime"),
             (FileTime) found.get("lastModifiedTime"),
             (FileTime) found.get("ctime"),
             name));
@@ -72,7 +76,8 @@ public record ListedFile(
   }
 
   ListedFile with(RotatedName otherName, long otherSize) {
-    return new ListedFile(path, key, device, inode, otherSize, modified, changed, otherName);
+    return new ListedFile(
+        path, key, device, inode, otherSize, created, modified, changed, otherName);
   }
 
   boolean isRotated() {
@@ -94,6 +99,12 @@ public record ListedFile(
    */
   boolean wasWrittenAfter(ListedFile other) {
     return isNewerThan(other) && (!isCompressed() || other.isCompressed());
+  }
+
+  /** Returns the same, unless overlapping compressions of the two files can explain it. */
+  boolean wasClearlyWrittenAfter(ListedFile other) {
+    return wasWrittenAfter(other)
+        && (!isCompressed() || millisAfter(other) > Listing.COMPRESSION_OVERLAP.toMillis());
   }
 
   /** Returns whether it was renamed, or its attributes were set, after its last write. */

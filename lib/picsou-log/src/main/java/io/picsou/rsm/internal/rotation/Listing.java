@@ -73,6 +73,10 @@ final class Listing {
     return current;
   }
 
+  boolean isCurrentName(String name) {
+    return directory.current.endsWith(name);
+  }
+
   /** Returns the other files that match the pattern, but have neither a counter nor a date. */
   List<ListedFile> unnumbered() {
     return unnumbered;

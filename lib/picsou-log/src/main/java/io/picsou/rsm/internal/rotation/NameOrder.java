@@ -25,10 +25,15 @@ final class NameOrder {
   /** The rate that it is taken to reach within a file, which is 1 MB/s. */
   private static final int COPIED_BYTES_PER_MILLI = 1_000;
 
+  /** A rotator creates the current file within this time after it has renamed the last one. */
+  private static final int ROTATION_MILLIS = 1_000;
+
   /** What a choice rests on. */
   enum Basis {
-    /** The names or the record. */
+    /** The names, the record, or times that agree with the usual reading. */
     NAMES,
+    /** Only the convention, because the times fit another reading as well. */
+    CONVENTION,
     /** Only the modification times. */
     TIMES,
     /** Nothing, so that the files must not be read. */
@@ -89,25 +94,33 @@ final class NameOrder {
             .orElse(usual);
     long against = inversions(usual);
     if (timed.equals(usual) || against == 0 || against < inversions(timed)) {
-      return new Choice(usual, Basis.NAMES);
+      boolean isShown =
+          timed.equals(usual)
+              || (usual.countsDown() && hasDelayedCompression())
+              || (inversions(timed) > 0 && (!usual.countsDown() || wasRenumbered(usual)));
+      return new Choice(usual, isShown ? Basis.NAMES : Basis.CONVENTION);
     }
     boolean mayBeEdited =
         against == 1
-            && recorded.previous().isComplete()
+            && (recorded.previous().isComplete() || wasEditedAfterRotation(timed))
             && confirmed.isEmpty()
             && files.stream().anyMatch(each -> each.name().lastNumber() <= 1);
     // A copy is written in the order of the names, in which 10 may come before 9.
     List<Path> paths = sorted(timed).stream().map(ListedFile::path).toList();
     boolean followsNames = usual.countsDown() || paths.equals(paths.stream().sorted().toList());
     boolean mayBeCopy =
-        followsNames && !hasLostFirstFile(timed) && (mayBeCopied(files) || isCurrentOlder(timed));
+        followsNames
+            && !hasLostFirstFile(timed)
+            && ((mayBeCopied(files) && !wasCurrentCreatedByRotation(timed))
+                || isCurrentOlder(timed));
     if (inversions(timed) == 0 && !mayBeEdited && !mayBeCopy) {
       return new Choice(timed, Basis.TIMES);
     }
+    if (!usual.countsDown()) {
+      return new Choice(usual, against == inversions(timed) ? Basis.CONVENTION : Basis.UNDECIDED);
+    }
     boolean isUsualKnown =
-        usual.countsDown()
-            ? hasDelayedCompression() || (hasOlderFollower(timed) && !hasOlderFollower(usual))
-            : against == inversions(timed);
+        hasDelayedCompression() || (hasOlderFollower(timed) && !hasOlderFollower(usual));
     return new Choice(usual, isUsualKnown ? Basis.NAMES : Basis.UNDECIDED);
   }
 
@@ -117,6 +130,10 @@ final class NameOrder {
     if (sample.isCounter()) {
       // The usual name of Log4j 2 is app-1.log. Other programs count down.
       boolean countsUp = sample.stem().matches(".*-" + sample.lastDigits() + "\\D+");
+      // java.util.logging writes to app-0.log, and renames that file to app-1.log.
+      if (countsUp && listing.isCurrentName(sample.stem().replaceFirst("\\d+(\\D+)$", "0$1"))) {
+        return List.of(new Reading(List.of(), /* countsDown= */ true));
+      }
       return List.of(new Reading(List.of(), !countsUp), new Reading(List.of(), countsUp));
     }
     List<List<Integer>> dates = new ArrayList<>();
@@ -215,6 +232,40 @@ final class NameOrder {
         && recorded.previous().isComplete()
         && recorded.own().equals(Set.of(sorted.get(0)))
         && sorted.get(0).changed().compareTo(sorted.get(sorted.size() - 2).modified()) >= 0;
+  }
+
+  /** A rotator that counts down renames the oldest file after the next one has been written. */
+  private boolean wasRenumbered(Reading reading) {
+    List<ListedFile> sorted = sorted(reading);
+    return sorted.get(0).changed().compareTo(sorted.get(1).modified()) >= 0;
+  }
+
+  /**
+   * Returns whether the last rotation may have renamed the first file, and the second one has been
+   * written since.
+   */
+  private boolean wasEditedAfterRotation(Reading reading) {
+    List<ListedFile> sorted = sorted(reading);
+    long rotation = listing.unrotated().map(it -> it.created().toMillis()).orElse(Long.MAX_VALUE);
+    return recorded.previous().isUnknown()
+        && !sorted.get(1).isCompressed()
+        && sorted.get(1).modified().toMillis() > rotation
+        && sorted.get(0).changed().toMillis() >= rotation - ROTATION_MILLIS;
+  }
+
+  /** A rotation creates the current file last, whereas a copy begins with that name. */
+  private boolean wasCurrentCreatedByRotation(Reading reading) {
+    List<ListedFile> sorted = sorted(reading);
+    ListedFile newest = sorted.get(sorted.size() - 1);
+    // If the oldest file has changed too, the change of the newest one need not be its rotation.
+    boolean haveAllChanged = sorted.get(0).changed().compareTo(newest.modified()) > 0;
+    long rotation = (haveAllChanged ? newest.modified() : newest.changed()).toMillis();
+    return listing.files().stream().anyMatch(each -> !each.created().equals(each.modified()))
+        && listing
+            .unrotated()
+            .filter(current -> current.created().compareTo(sorted.get(0).created()) > 0)
+            .filter(current -> current.created().toMillis() <= rotation + ROTATION_MILLIS)
+            .isPresent();
   }
 
   /** The newest rotated file may have been compressed after the last write to the current one. */

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -75,8 +74,7 @@ final class NamingScheme {
     Map<Boolean, ListedFile> newestByForm = new HashMap<>();
     for (ListedFile file : sorted.stream().filter(each -> each.size() > 0).toList()) {
       for (ListedFile earlier : newestByForm.values()) {
-        long tolerance = earlier.isCompressed() ? Listing.COMPRESSION_OVERLAP.toMillis() : 0;
-        if (earlier.wasWrittenAfter(file) && earlier.millisAfter(file) > tolerance) {
+        if (earlier.wasClearlyWrittenAfter(file)) {
           newerBefore.put(file, earlier);
         }
       }
@@ -149,9 +147,9 @@ final class NamingScheme {
     return hasCounters;
   }
 
-  /** Returns a newer member with an earlier name, if the names leave doubt. */
-  Optional<ListedFile> findNewerBefore(ListedFile member) {
-    return Optional.ofNullable(newerBefore.get(member));
+  /** Maps members to a newer one with an earlier name, if the names leave doubt. */
+  Map<ListedFile, ListedFile> newerBefore() {
+    return newerBefore;
   }
 
   /** Returns whether only their counters give the order of two members. */

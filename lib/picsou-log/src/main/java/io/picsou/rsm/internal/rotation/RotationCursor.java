@@ -281,9 +281,7 @@ public final class RotationCursor implements Closeable {
     String message = "{} continues with {}, although only its {} places it after {}";
     if (!seen.name().shape().equals(later.name().shape())) {
       LOG.warn(message, directory.current, later, "modification time", seen);
-    } else if (!seen.name().isCounter()
-        && seen.wasWrittenAfter(later)
-        && seen.millisAfter(later) > Listing.COMPRESSION_OVERLAP.toMillis()) {
+    } else if (!seen.name().isCounter() && seen.wasClearlyWrittenAfter(later)) {
       LOG.warn(message, directory.current, later, "name", seen);
     }
   }

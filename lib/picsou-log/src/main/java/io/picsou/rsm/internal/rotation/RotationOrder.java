@@ -213,7 +213,7 @@ final class RotationOrder {
         continue;
       }
       if (!isExtra(index, own) && !listing.isEmpty(files.get(index))) {
-        return checkPosition(index);
+        return checkPosition(index).then(next -> checkLaterNames(next, own));
       }
       if (isExtra(index, own) && !isCopy(files.get(index))) {
         return Lookup.blocked(
@@ -225,6 +225,20 @@ final class RotationOrder {
       }
     }
     return Lookup.missing(Cause.END);
+  }
+
+  /**
+   * Finds a file itself, unless an older one is still to be read because the names have wrapped.
+   */
+  private Lookup<Integer> checkLaterNames(int index, ListedFile own) {
+    for (ListedFile older :
+        scheme(index).map(NamingScheme::newerBefore).orElse(Map.of()).keySet()) {
+      int at = indexOf(older);
+      if (at > index && get(index).wasClearlyWrittenAfter(older) && !wasPassed(at, own)) {
+        return contradiction(get(index), older);
+      }
+    }
+    return new Found<>(index);
   }
 
   private String describeNamesake(ListedFile file) {
@@ -254,7 +268,7 @@ final class RotationOrder {
               + " and before that of the current file. Then restart the task.",
           scheme.members().get(0), scheme.members().get(scheme.members().size() - 1));
     }
-    Optional<ListedFile> newer = scheme(index).flatMap(its -> its.findNewerBefore(get(index)));
+    Optional<ListedFile> newer = scheme(index).map(its -> its.newerBefore().get(get(index)));
     return newer.isPresent() ? contradiction(newer.get(), get(index)) : new Found<>(index);
   }
 

@@ -264,11 +264,15 @@ public final class StartFinder {
 
   private void warnOfAssumption(NamingScheme scheme) {
     List<ListedFile> members = scheme.members();
-    if (scheme.basis() == NameOrder.Basis.TIMES) {
+    boolean isTimed = scheme.basis() == NameOrder.Basis.TIMES;
+    if (isTimed || scheme.basis() == NameOrder.Basis.CONVENTION) {
       LOG.warn(
-          "{} is taken to be older than {}, although only their modification times show that. See docs/connectors/rotation.md#the-first-start",
+          "{} is taken to be older than {}, although only their {} suggest that. If it is newer,"
+              + " the copies get the files in the wrong order. See"
+              + " docs/connectors/rotation.md#the-first-start",
           members.get(0),
-          members.get(members.size() - 1));
+          members.get(members.size() - 1),
+          isTimed ? "modification times" : "names");
     }
   }
 }
