@@ -1,5 +1,6 @@
 package io.picsou.runner;
 
+import io.picsou.connect.config.internal.LinkTask;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,6 +48,7 @@ public final class Pipeline implements AutoCloseable {
   private final List<Connector> connectors = new ArrayList<>();
   private final List<SourceWorker> sources = new ArrayList<>();
   private final List<SinkWorker> sinks = new ArrayList<>();
+  private final List<LinkTask> links = new ArrayList<>();
   private final OffsetCommitter committer;
   private final TransferTimer timer = new TransferTimer();
   private final Consumer<Failure> onFailure;
@@ -102,9 +104,17 @@ public final class Pipeline implements AutoCloseable {
           .topics()
           .forEach(name -> sink.subscribe(topics.computeIfAbsent(name, this::newTopic)));
       sinks.add(sink);
+      addIfLink(plugin.task());
     } else {
       Plugin<SourceTask> plugin = PluginLoader.start(checked, SourceTask.class, offsets);
       sources.add(new SourceWorker(plugin, topics, offsets, this::fail));
+      addIfLink(plugin.task());
+    }
+  }
+
+  private void addIfLink(Object task) {
+    if (task instanceof LinkTask link) {
+      links.add(link);
     }
   }
 
@@ -204,6 +214,11 @@ public final class Pipeline implements AutoCloseable {
   /** Returns a number that changes with the {@link #progress} of all records except heartbeats. */
   public long activity() {
     return failures.size() + topics.values().stream().mapToLong(Topic::activity).sum();
+  }
+
+  /** Returns whether a link makes progress that {@link #activity} does not show yet. */
+  public boolean isLinkProgressing() {
+    return links.stream().anyMatch(LinkTask::isProgressing);
   }
 
   /**

@@ -2,6 +2,7 @@ package io.picsou.connect.sink;
 
 import io.picsou.connect.config.TaskErrors;
 import io.picsou.connect.config.internal.FailureCode;
+import io.picsou.connect.config.internal.LinkTask;
 import io.picsou.connect.config.internal.Placement;
 import io.picsou.connect.sink.internal.link.HistoryReplay;
 import io.picsou.connect.sink.internal.link.LogContinuity;
@@ -49,7 +50,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If the partition continues with another log, the task sends the rest of the old one and stops.
  */
-public final class PicsouSinkTask extends ReplicaSinkTask {
+public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
   /** How long one {@link #put} waits for space in the send window. */
   static final Duration OFFER_WAIT = Duration.ofMillis(500);
 
@@ -119,6 +120,12 @@ public final class PicsouSinkTask extends ReplicaSinkTask {
     stallTimeout = PicsouSinkConnector.stallTimeout(config);
     isEmbedded = Placement.isEmbedded(props);
     startReading(props, link.link().sending().id());
+  }
+
+  @Override
+  public boolean isProgressing() {
+    Sender current = sender;
+    return current != null && current.isProgressing();
   }
 
   @Override

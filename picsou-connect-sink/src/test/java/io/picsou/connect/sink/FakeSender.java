@@ -34,6 +34,7 @@ final class FakeSender implements Sender {
   boolean connected;
   boolean closed;
   Throwable failure;
+  boolean isProgressing;
   LogFingerprint fingerprint = LogFingerprint.UNKNOWN;
 
   FakeSender openedAt(long after) {
@@ -123,6 +124,11 @@ final class FakeSender implements Sender {
   @Override
   public String status() {
     return "receiver 1: connection refused";
+  }
+
+  @Override
+  public boolean isProgressing() {
+    return isProgressing;
   }
 
   @Override

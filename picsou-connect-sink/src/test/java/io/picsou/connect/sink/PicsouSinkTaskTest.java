@@ -248,6 +248,24 @@ class PicsouSinkTaskTest {
   }
 
   @Test
+  void aBatchThatIsStillArrivingRestartsTheStallTimeout() {
+    Map<String, String> settings = new HashMap<>(SETTINGS);
+    settings.put("picsou.on.stall", "fail");
+    worker.run(task, settings);
+    worker.append(1, 5);
+    worker.round();
+    sender.isProgressing = true;
+    now.addAndGet(Duration.ofSeconds(100).toNanos());
+    worker.round();
+    sender.isProgressing = false;
+    now.addAndGet(Duration.ofSeconds(59).toNanos());
+    worker.round();
+
+    now.addAndGet(Duration.ofSeconds(1).toNanos());
+    assertThatThrownBy(worker::round).hasMessageContaining("for 160 s");
+  }
+
+  @Test
   void anIdleLinkDoesNotStall() {
     worker.append(1, 5);
     worker.round();

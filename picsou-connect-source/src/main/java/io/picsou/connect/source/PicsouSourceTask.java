@@ -2,6 +2,7 @@ package io.picsou.connect.source;
 
 import io.picsou.connect.config.ReplicaTasks;
 import io.picsou.connect.config.TaskErrors;
+import io.picsou.connect.config.internal.LinkTask;
 import io.picsou.connect.source.internal.link.DurablePrefix;
 import io.picsou.connect.source.internal.link.Receiver;
 import io.picsou.connect.source.internal.records.OffsetFormat;
@@ -36,7 +37,7 @@ import org.slf4j.LoggerFactory;
  * offset may be older than the last acknowledgment. The entries in between then arrive again, from
  * other receivers or from the senders, and appear twice in the topic. None is lost or reordered.
  */
-public final class PicsouSourceTask extends ReplicaSourceTask {
+public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTask {
   /** The approximate maximum number of entries that were polled but are not in the topic yet. */
   static final long MAX_OUTSTANDING = 1 << 20;
 
@@ -118,6 +119,12 @@ public final class PicsouSourceTask extends ReplicaSourceTask {
     return current.hasMetSender()
         ? current.waitReason()
         : "no sender of link " + link.link().id() + " has connected yet";
+  }
+
+  @Override
+  public boolean isProgressing() {
+    Receiver current = receiver;
+    return current != null && current.isProgressing();
   }
 
   @Override

@@ -48,6 +48,11 @@ final class FakeReceiver implements Receiver {
   }
 
   @Override
+  public boolean isProgressing() {
+    return false;
+  }
+
+  @Override
   public void close() {
     closed = true;
   }

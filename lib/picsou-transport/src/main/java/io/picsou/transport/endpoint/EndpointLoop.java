@@ -10,6 +10,7 @@ import io.picsou.core.protocol.Evidence;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Protocol;
+import io.picsou.core.protocol.ReceiverProtocol;
 import io.picsou.core.protocol.Side;
 import io.picsou.core.protocol.internal.Dispute;
 import io.picsou.core.protocol.internal.MultipathSender;
@@ -79,6 +80,7 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   /** Only a receiver of the PICSOU strategy fills this. */
   private final ReportedEntries reportedEntries;
 
+  private final SlowTransfer slowTransfer = new SlowTransfer(System.nanoTime());
   private final Set<String> reported = new HashSet<>();
   private Application application;
   private Server server;
@@ -247,6 +249,10 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
         && envelope.peer().side() == Side.SENDING
         && core instanceof PicsouReceiver) {
       reportedEntries.onProbe(envelope.peer().replica(), probe.offered());
+    } else if (envelope.message() instanceof Message.Acknowledge report
+        && report.activeSenders().length > 0
+        && core instanceof MultipathSender) {
+      slowTransfer.onArriving(report.ack().highest(), nowNanos);
     }
     core.handle(envelope, nowNanos);
     transmit();
@@ -254,6 +260,9 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
 
   @Override
   public void arriving(Peer from, long nowNanos) {
+    if (core instanceof ReceiverProtocol receiver) {
+      slowTransfer.onArriving(receiver.known(), nowNanos);
+    }
     core.arriving(from, nowNanos);
     transmit();
   }
@@ -320,6 +329,10 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
 
   ReportedEntries reportedEntries() {
     return reportedEntries;
+  }
+
+  boolean hasSlowTransfer() {
+    return slowTransfer.isActive(System.nanoTime());
   }
 
   Driver driver() {

@@ -158,10 +158,21 @@ public class ReceiverEndpoint implements AutoCloseable {
     if (loop.network().admission().sendersHeld() > 0) {
       return "the receiver waits until a majority of the senders has identified the log";
     }
+    if (loop.network().hasPartialBatchFromSender()) {
+      return "a batch of a sender has arrived only in part";
+    }
     long last = loop.reportedEntries().last();
     return last > delivered
         ? "the senders have entries up to %d, but delivery stands at %d".formatted(last, delivered)
         : null;
+  }
+
+  /**
+   * Returns whether the link makes progress that {@link #poll} does not show yet: a batch is
+   * arriving slowly, or a wait for fingerprints will end by itself.
+   */
+  public boolean isProgressing() {
+    return loop.hasSlowTransfer() || loop.network().admission().isWaitTimed();
   }
 
   /** Returns the exception that stopped the endpoint, or null while it is healthy. */

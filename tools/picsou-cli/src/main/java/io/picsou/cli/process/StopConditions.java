@@ -44,6 +44,10 @@ public final class StopConditions {
   private final long startNanos = System.nanoTime();
   private long lastProgressNanos = startNanos;
   private long drainedSinceNanos = startNanos;
+  private long checkedAtNanos = startNanos;
+
+  /** For how long work has been left since the last progress. An idle time does not count. */
+  private long stuckNanos;
 
   /** Whether unfinished work has made no progress for the time of {@code --give-up}. */
   private boolean stuck;
@@ -77,6 +81,9 @@ public final class StopConditions {
    * comparing with the previous call.
    */
   public boolean met(Pipeline pipeline) {
+    if (pipeline.isLinkProgressing()) {
+      onProgress(System.nanoTime());
+    }
     boolean failed = untilFailure && !pipeline.failures().isEmpty();
     boolean met = met(pipeline.activity(), pipeline.drained()) || failed;
     if (stuck) {
@@ -92,20 +99,31 @@ public final class StopConditions {
    * @param drained whether everything that was read is acknowledged
    */
   public boolean met(Object progress, boolean drained) {
-    long now = System.nanoTime();
+    return met(progress, drained, System.nanoTime());
+  }
+
+  boolean met(Object progress, boolean drained, long now) {
     if (!progress.equals(lastProgress)) {
       lastProgress = progress;
-      lastProgressNanos = now;
+      onProgress(now);
     }
     if (!drained) {
       drainedSinceNanos = now;
-      stuck = idleSeconds != null && limitReached(giveUpSeconds, now - lastProgressNanos);
+      stuckNanos += now - checkedAtNanos;
+      stuck = idleSeconds != null && limitReached(giveUpSeconds, stuckNanos);
     }
+    checkedAtNanos = now;
     long idleNanos = now - Math.max(lastProgressNanos, drainedSinceNanos);
     return stuck
         || endOfInput
         || limitReached(seconds, now - startNanos)
         || limitReached(idleSeconds, idleNanos);
+  }
+
+  private void onProgress(long now) {
+    lastProgressNanos = now;
+    checkedAtNanos = now;
+    stuckNanos = 0;
   }
 
   /** Returns the error message if {@code --give-up} has ended the command, and null otherwise. */

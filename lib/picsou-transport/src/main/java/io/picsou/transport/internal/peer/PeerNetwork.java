@@ -575,6 +575,14 @@ public final class PeerNetwork {
         .anyMatch(remote -> remote.peer().side() == Side.SENDING && remote.wasEverConnected());
   }
 
+  /** Returns whether a sender's batch has arrived only in part. Any thread may call this. */
+  public boolean hasPartialBatchFromSender() {
+    return remotes.values().stream()
+        .filter(remote -> remote.peer().side() == Side.SENDING)
+        .map(RemotePeer::session)
+        .anyMatch(session -> session != null && session.hasUnreadBatch());
+  }
+
   /** Returns all peers. Any thread may call this and read their metrics. */
   public Collection<RemotePeer> remotes() {
     return remotes.values();

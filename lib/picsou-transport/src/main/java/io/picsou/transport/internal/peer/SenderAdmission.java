@@ -51,6 +51,7 @@ public final class SenderAdmission {
   private LogFingerprint enforced = LogFingerprint.UNKNOWN;
 
   private volatile int sendersHeld;
+  private volatile boolean isWaitTimed;
 
   /** When the current wait is logged, or {@link Long#MAX_VALUE} if there is nothing to log. */
   private long warnAtNanos = Long.MAX_VALUE;
@@ -180,11 +181,17 @@ public final class SenderAdmission {
           TimeUnit.NANOSECONDS.toMillis(timeoutNanos));
     }
     sendersHeld = held.size();
+    isWaitTimed = !held.isEmpty() && tally.deadlineNanos() != Long.MAX_VALUE;
   }
 
   /** Returns the number of senders whose batches are held. Any thread may call this. */
   public int sendersHeld() {
     return sendersHeld;
+  }
+
+  /** Returns whether batches are held, and the timeout still runs. Any thread may call this. */
+  public boolean isWaitTimed() {
+    return isWaitTimed;
   }
 
   /** Returns the nanoseconds until {@link #run} is due, or {@link Long#MAX_VALUE}. */

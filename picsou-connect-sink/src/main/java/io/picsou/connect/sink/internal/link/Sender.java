@@ -29,6 +29,8 @@ public interface Sender extends AutoCloseable {
 
   long quacked();
 
+  boolean isProgressing();
+
   long historyWanted();
 
   /** Waits until a receiver needs old entries; returns 0 if none does in time. */
@@ -89,6 +91,11 @@ public interface Sender extends AutoCloseable {
       @Override
       public long quacked() {
         return endpoint.quacked();
+      }
+
+      @Override
+      public boolean isProgressing() {
+        return endpoint.isProgressing();
       }
 
       @Override

@@ -27,6 +27,10 @@ public final class StallMonitor {
   private final long timeoutNanos;
   private long quacked = -1;
   private long progressNanos;
+
+  /** Unlike warnings, the timeout also counts a batch that is still arriving as progress. */
+  private long progressingAtNanos;
+
   private long warnedNanos;
   private long warningDelayNanos = FIRST_WARNING_DELAY.toNanos();
 
@@ -51,7 +55,10 @@ public final class StallMonitor {
       progress(reached, nowNanos);
       return;
     }
-    if (timeoutNanos > 0 && nowNanos - progressNanos >= timeoutNanos) {
+    if (sender.isProgressing()) {
+      progressingAtNanos = nowNanos;
+    }
+    if (timeoutNanos > 0 && nowNanos - progressingAtNanos >= timeoutNanos) {
       throw new ConnectException(
           message(last, nowNanos, sender)
               + "\nStart enough receivers, or correct picsou.receiving.replicas. The task fails because"
@@ -87,6 +94,7 @@ public final class StallMonitor {
     }
     quacked = reached;
     progressNanos = nowNanos;
+    progressingAtNanos = nowNanos;
     warnedNanos = nowNanos;
     warningDelayNanos = FIRST_WARNING_DELAY.toNanos();
   }

@@ -27,6 +27,8 @@ public interface Receiver extends AutoCloseable {
   /** Returns why entries of the connected senders are not delivered yet, or null. */
   String waitReason();
 
+  boolean isProgressing();
+
   /** Returns the fingerprint of the log that all entries polled so far belong to. */
   default LogFingerprint fingerprint() {
     return LogFingerprint.UNKNOWN;
@@ -67,6 +69,11 @@ public interface Receiver extends AutoCloseable {
       @Override
       public String waitReason() {
         return endpoint.waitReason();
+      }
+
+      @Override
+      public boolean isProgressing() {
+        return endpoint.isProgressing();
       }
 
       @Override
