@@ -274,8 +274,8 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
 
   @Override
   public void disconnected(Peer peer, long nowNanos) {
-    if (peer.side() == Side.SENDING) {
-      reportedEntries.onDisconnected(peer.replica());
+    if (peer.side() == Side.SENDING && core instanceof PicsouReceiver receiver) {
+      reportedEntries.onDisconnected(peer.replica(), receiver.known());
     }
     if (core instanceof MultipathSender sender) {
       sender.onDisconnected(peer.replica(), nowNanos);

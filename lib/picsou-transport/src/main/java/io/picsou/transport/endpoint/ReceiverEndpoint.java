@@ -151,8 +151,8 @@ public class ReceiverEndpoint implements AutoCloseable {
   }
 
   /**
-   * Returns why {@link #poll} may return nothing although the connected senders have further
-   * entries, or null if none are known.
+   * Returns why {@link #poll} may return nothing although the senders have further entries, or null
+   * if none are known.
    */
   public String waitReason() {
     if (loop.network().admission().sendersHeld() > 0) {

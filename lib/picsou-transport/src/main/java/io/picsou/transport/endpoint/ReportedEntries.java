@@ -5,8 +5,8 @@ import io.picsou.core.quack.Quorum;
 import java.util.Arrays;
 
 /**
- * How far the logs of the connected senders reach, as their probes report it. It shows a receiver
- * that senders are holding entries back. Only the driver thread may update it.
+ * How far the logs of the senders reach, as their probes report it. It shows a receiver that
+ * senders are holding entries back. Only the driver thread may update it.
  */
 final class ReportedEntries {
   private final long honestStake;
@@ -31,9 +31,12 @@ final class ReportedEntries {
     last = hasHadQuorum ? vouched : Arrays.stream(reported).max().orElse(0);
   }
 
-  /** Senders may exit when they are done, so a receiver waits only for those that are connected. */
-  void onDisconnected(int sender) {
-    onProbe(sender, 0);
+  /**
+   * A sender that is done may exit without sending its last heartbeats. Its report therefore
+   * remains only for the entries that the receiver knows to have reached its cluster.
+   */
+  void onDisconnected(int sender, long known) {
+    onProbe(sender, Math.min(reported[sender], known));
   }
 
   /** Returns the last entry that a correct sender may have. Any thread may call this. */

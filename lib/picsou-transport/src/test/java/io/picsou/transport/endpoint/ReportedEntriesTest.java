@@ -34,7 +34,7 @@ class ReportedEntriesTest {
     assertThat(entries.last()).isEqualTo(101);
 
     entries.onProbe(0, 100);
-    entries.onDisconnected(0);
+    entries.onDisconnected(0, 0);
     assertThat(entries.last()).isZero();
   }
 
@@ -45,7 +45,27 @@ class ReportedEntriesTest {
     entries.onProbe(1, 120);
     assertThat(entries.last()).isEqualTo(120);
 
-    entries.onDisconnected(1);
+    entries.onDisconnected(1, 90);
+    assertThat(entries.last()).isEqualTo(100);
+  }
+
+  @Test
+  void entriesThatHaveReachedTheClusterAreAwaitedAfterTheSendersHaveExited() {
+    ReportedEntries entries = threeSenders(0);
+    entries.onProbe(0, 120);
+    entries.onDisconnected(0, 110);
+
+    assertThat(entries.last()).isEqualTo(110);
+  }
+
+  @Test
+  void theExtraLineOfAnOutvotedLogIsNotAwaitedAfterTheSendersHaveExited() {
+    ReportedEntries entries = threeSenders(1);
+    entries.onProbe(0, 100);
+    entries.onProbe(1, 101);
+    entries.onDisconnected(0, 101);
+    entries.onDisconnected(1, 101);
+
     assertThat(entries.last()).isEqualTo(100);
   }
 }

@@ -24,7 +24,7 @@ public interface Receiver extends AutoCloseable {
 
   boolean hasMetSender();
 
-  /** Returns why entries of the connected senders are not delivered yet, or null. */
+  /** Returns why entries of the senders are not delivered yet, or null. */
   String waitReason();
 
   boolean isProgressing();
