@@ -245,10 +245,12 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
 
   @Override
   public void handle(Envelope envelope, long nowNanos) {
-    if (envelope.message() instanceof Message.Probe probe
-        && envelope.peer().side() == Side.SENDING
-        && core instanceof PicsouReceiver) {
-      reportedEntries.onProbe(envelope.peer().replica(), probe.offered());
+    if (envelope.peer().side() == Side.SENDING && core instanceof PicsouReceiver) {
+      if (envelope.message() instanceof Message.Probe probe) {
+        reportedEntries.onProbe(envelope.peer().replica(), probe.offered());
+      } else if (envelope.message() instanceof Message.Data data) {
+        reportedEntries.onData(envelope.peer().replica(), data.quacked());
+      }
     } else if (envelope.message() instanceof Message.Acknowledge report
         && report.activeSenders().length > 0
         && core instanceof MultipathSender) {

@@ -5,8 +5,8 @@ import io.picsou.core.quack.Quorum;
 import java.util.Arrays;
 
 /**
- * How far the logs of the senders reach, as their probes report it. It shows a receiver that
- * senders are holding entries back. Only the driver thread may update it.
+ * How far the logs of the senders reach, as they report it. It shows a receiver that senders are
+ * holding entries back. Only the driver thread may update it.
  */
 final class ReportedEntries {
   private final long honestStake;
@@ -29,6 +29,13 @@ final class ReportedEntries {
     long vouched = quorum.reached(id -> reported[id], honestStake);
     hasHadQuorum |= vouched > 0;
     last = hasHadQuorum ? vouched : Arrays.stream(reported).max().orElse(0);
+  }
+
+  /** A sender does not probe while its quorum makes progress, but its entries carry its QUACK. */
+  void onData(int sender, long quacked) {
+    if (quacked > reported[sender]) {
+      onProbe(sender, quacked);
+    }
   }
 
   /**

@@ -39,6 +39,17 @@ class ReportedEntriesTest {
   }
 
   @Test
+  void theQuackOfASenderThatDoesNotProbeIsAwaited() {
+    ReportedEntries entries = threeSenders(0);
+    entries.onData(0, 100);
+    assertThat(entries.last()).isEqualTo(100);
+
+    entries.onProbe(0, 120);
+    entries.onData(0, 110);
+    assertThat(entries.last()).isEqualTo(120);
+  }
+
+  @Test
   void aSenderThatHasExitedIsNotAwaited() {
     ReportedEntries entries = threeSenders(0);
     entries.onProbe(0, 100);

@@ -9,6 +9,9 @@ import picocli.CommandLine.Option;
 
 /** The options that make a long-running command stop by itself. Not thread-safe. */
 public final class StopConditions {
+  /** After a longer time between two checks, the process was suspended and has not seen its log. */
+  private static final long SUSPENDED_NANOS = 2_000_000_000L;
+
   @Option(names = "--for", paramLabel = "SECONDS", description = "Stop after this time.")
   private Double seconds;
 
@@ -103,6 +106,9 @@ public final class StopConditions {
   }
 
   boolean met(Object progress, boolean drained, long now) {
+    if (now - checkedAtNanos > SUSPENDED_NANOS) {
+      drainedSinceNanos = now;
+    }
     if (!progress.equals(lastProgress)) {
       lastProgress = progress;
       onProgress(now);

@@ -27,6 +27,16 @@ class StopConditionsTest {
   }
 
   @Test
+  void aSuspendedProcessDoesNotTakeItsLogForIdle() {
+    metAt(0, true);
+    for (int second = 200; second < 320; second++) {
+      assertThat(metAt(second, true)).isFalse();
+    }
+
+    assertThat(metAt(320, true)).isTrue();
+  }
+
+  @Test
   void outagesWithoutProgressInBetweenAddUp() {
     metAt(0, false);
     metAt(40, false);
