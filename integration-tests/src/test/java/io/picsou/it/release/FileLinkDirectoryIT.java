@@ -1,6 +1,7 @@
 package io.picsou.it.release;
 
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
+import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
@@ -13,6 +14,7 @@ import io.picsou.testkit.ServerProcess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -51,13 +53,15 @@ class FileLinkDirectoryIT {
   /** The engine sees only an empty directory, because the test mounts over it in a namespace. */
   @Test
   @Tag("ci")
-  void aHiddenDirectoryIsCopied() throws Exception {
+  void aHiddenDirectoryIsCopied(@TempDir Path hidden) throws Exception {
     List<String> command = new ArrayList<>();
     if (!Files.getAttribute(directory, "unix:uid").equals(0)) {
       command.addAll(List.of("sudo", "-n", "--preserve-env"));
     }
     command.addAll(List.of("unshare", "--mount", "sh", "-c"));
-    command.addAll(List.of("mount -t tmpfs hidden \"$0\" && exec \"$@\"", directory.toString()));
+    // Unlike tmpfs, the file system of a disk reuses the inodes of deleted files.
+    command.add("mount --bind \"$0\" \"$1\" && shift && exec \"$@\"");
+    command.addAll(List.of(hidden.toString(), directory.toString()));
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(
         List.of("-XX:TieredStopAtLevel=1", "-cp", System.getProperty("java.class.path")));
@@ -117,12 +121,21 @@ class FileLinkDirectoryIT {
 
   private static void changeOtherFiles(Path directory, ConnectContainer worker) throws IOException {
     Files.createDirectory(directory);
+    // The test's user must be able to delete this directory's files if root has created them.
+    Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwxrwxrwx"));
     Path file = Files.writeString(directory.resolve("file"), "a long line\n");
     Path symbolicLink = Files.createSymbolicLink(directory.resolve("link"), file.getFileName());
     awaitOutput(worker, "cat link", "a long line\n");
 
     Files.writeString(file, "short\n");
     awaitOutput(worker, "cat link", "short\n");
+
+    // The hard link stands for a reader that has the file open while a rotator compresses it.
+    awaitOutput(worker, "ln -f file /tmp/open && echo linked", "linked\n");
+    Files.writeString(file, "last\n", APPEND);
+    Files.delete(file);
+    Files.writeString(file, "next\n");
+    awaitOutput(worker, "cat /tmp/open file", "short\nlast\nnext\n");
 
     Files.delete(symbolicLink);
     Files.delete(file);

@@ -62,18 +62,19 @@ final class DirectoryRelay {
     Future<?> seeded =
         thread.submit(
             () -> {
-              DirectoryUpload seed = new DirectoryUpload(directory, writer);
-              // The application may already write and rotate its logs.
-              await()
-                  .atMost(TIMEOUT)
-                  .pollDelay(Duration.ZERO)
-                  .pollInSameThread()
-                  .ignoreExceptions()
-                  .untilAsserted(
-                      () -> {
-                        seed.update(Set.of());
-                        upload.update(Set.of());
-                      });
+              try (DirectoryUpload seed = new DirectoryUpload(directory, writer)) {
+                // The application may already write and rotate its logs.
+                await()
+                    .atMost(TIMEOUT)
+                    .pollDelay(Duration.ZERO)
+                    .pollInSameThread()
+                    .ignoreExceptions()
+                    .untilAsserted(
+                        () -> {
+                          seed.update(Set.of());
+                          upload.update(Set.of());
+                        });
+              }
               versions = listWriter();
               return null;
             });
@@ -156,8 +157,15 @@ final class DirectoryRelay {
   }
 
   /** Copies once more, so that the directory has the last lines of the copies. */
+  @SuppressWarnings("FutureReturnValueIgnored") // The files were only read.
   void stop() {
-    thread.execute(this::relay);
+    thread.submit(
+        () -> {
+          try (upload) {
+            relay();
+          }
+          return null;
+        });
     thread.shutdown();
     try {
       thread.awaitTermination(TIMEOUT.toSeconds(), SECONDS);

@@ -3,8 +3,11 @@ package io.picsou.testcontainers;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.LinkOption.NOFOLLOW_LINKS;
 
+import java.io.Closeable;
 import java.io.File;
 import java.io.IOException;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
@@ -26,7 +29,7 @@ import org.testcontainers.images.builder.Transferable;
  * Repeats the changes of a local directory in a container. An append stays an append, and a rename
  * stays a rename, because the file source follows rotations. Not thread-safe.
  */
-final class DirectoryUpload {
+final class DirectoryUpload implements Closeable {
   private static final String CHUNK = "/tmp/picsou-chunk";
 
   /**
@@ -39,12 +42,13 @@ final class DirectoryUpload {
       cd %1$s
       action=$1 file=/tmp/picsou-files/$2 old=./$3 new=./$4 offset=$5 modified=$6
       case $action in
-        append) : >>"$file"; tail -c +$(($(stat -c %%s "$file") - offset + 1)) %2$s >>"$file" ;;
+        append | finish) : >>"$file"; tail -c +$(($(stat -c %%s "$file") - offset + 1)) %2$s >>"$file" ;;
         replace) cat %2$s >"$file" ;;
         link) mkdir -p "${new%%/*}"; exec ln -sfn "$(cat %2$s)" "$new" ;;
         unlink) [ ! -L "$old" ] || rm "$old"; exit ;;
         delete) [ ! "$old" -ef "$file" ] || rm "$old"; exec rm -f "$file" ;;
       esac
+      [ "$action" != finish ] || exit 0
       touch -d "@$modified" "$file"
       mkdir -p "${new%%/*}"
       [ "$old" -ef "$file" ] || { old=$file.new; ln -f "$file" "$old"; }
@@ -62,6 +66,9 @@ final class DirectoryUpload {
   private final GenericContainer<?> container;
   private final Map<Object, Sent> sent = new HashMap<>();
 
+  /** An open file stays readable after its deletion, and no new file can get its key. */
+  private final Map<Object, FileChannel> open = new HashMap<>();
+
   DirectoryUpload(Path directory, GenericContainer<?> container) {
     this.directory = directory;
     this.container = container;
@@ -72,6 +79,7 @@ final class DirectoryUpload {
    * for example because a file was renamed meanwhile, the next call sends the rest.
    */
   void update(Set<String> excluded) throws IOException {
+    closeExcept(sent.keySet());
     Map<Object, LocalFile> files = list(excluded);
     List<Sent> changes = new ArrayList<>();
     for (LocalFile file : files.values()) {
@@ -83,6 +91,16 @@ final class DirectoryUpload {
     if (!names(files).equals(names(list(excluded)))) {
       throw new IOException("Files in " + directory + " were renamed while they were read.");
     }
+    List<Sent> deleted =
+        sent.values().stream().filter(before -> !files.containsKey(before.file().key())).toList();
+    for (Sent before : deleted) {
+      // The reader needs the last lines of a file before it sees the next one.
+      byte[] known = before.content();
+      byte[] content = open.containsKey(before.file().key()) ? read(before.file()) : known;
+      if (content.length > known.length && startsWith(content, known)) {
+        send("finish", before, before.file(), content, known.length);
+      }
+    }
     // A rotator handles the oldest file first: log.2, then log.1, then log.
     changes.sort(
         Comparator.comparing((Sent change) -> change.file().modified())
@@ -90,10 +108,9 @@ final class DirectoryUpload {
     for (Sent change : changes) {
       send(change);
     }
-    for (Sent before : List.copyOf(sent.values())) {
-      if (!files.containsKey(before.file().key())) {
-        delete(before);
-      }
+    for (Sent before : deleted) {
+      run(before.file().isLink() ? "unlink" : "delete", before, before.file(), 0);
+      sent.remove(before.file().key());
     }
   }
 
@@ -101,24 +118,20 @@ final class DirectoryUpload {
     LocalFile file = change.file();
     Sent before = sent.get(file.key());
     boolean isAppend = before != null && startsWith(change.content(), before.content());
-    if (before != null && !isAppend && !before.file().name().equals(file.name())) {
-      // A new file has got the key of a deleted one.
-      delete(before);
-      before = null;
-    }
     if (before == null) {
       before = new Sent(change.id(), file, new byte[0]);
     }
     int offset = isAppend && !file.isLink() ? before.content().length : 0;
-    byte[] chunk = Arrays.copyOfRange(change.content(), offset, change.content().length);
-    container.copyFileToContainer(Transferable.of(chunk), CHUNK);
-    run(file.isLink() ? "link" : isAppend ? "append" : "replace", before, file, offset);
+    String action = file.isLink() ? "link" : isAppend ? "append" : "replace";
+    send(action, before, file, change.content(), offset);
     sent.put(file.key(), new Sent(before.id(), file, change.content()));
   }
 
-  private void delete(Sent before) throws IOException {
-    run(before.file().isLink() ? "unlink" : "delete", before, before.file(), 0);
-    sent.remove(before.file().key());
+  private void send(String action, Sent before, LocalFile file, byte[] content, int offset)
+      throws IOException {
+    byte[] chunk = Arrays.copyOfRange(content, offset, content.length);
+    container.copyFileToContainer(Transferable.of(chunk), CHUNK);
+    run(action, before, file, offset);
   }
 
   private void run(String action, Sent before, LocalFile file, int offset) throws IOException {
@@ -135,9 +148,28 @@ final class DirectoryUpload {
 
   private byte[] read(LocalFile file) throws IOException {
     Path path = directory.resolve(file.name());
-    return file.isLink()
-        ? Files.readSymbolicLink(path).toString().getBytes(UTF_8)
-        : Files.readAllBytes(path);
+    if (file.key().equals(file.name())) {
+      return file.isLink()
+          ? Files.readSymbolicLink(path).toString().getBytes(UTF_8)
+          : Files.readAllBytes(path);
+    }
+    if (!open.containsKey(file.key())) {
+      open.put(file.key(), FileChannel.open(path));
+    }
+    return Channels.newInputStream(open.get(file.key()).position(0)).readAllBytes();
+  }
+
+  @Override
+  public void close() throws IOException {
+    closeExcept(Set.of());
+  }
+
+  private void closeExcept(Set<Object> keys) throws IOException {
+    for (Object key : List.copyOf(open.keySet())) {
+      if (!keys.contains(key)) {
+        open.remove(key).close();
+      }
+    }
   }
 
   private Map<Object, LocalFile> list(Set<String> excluded) throws IOException {
