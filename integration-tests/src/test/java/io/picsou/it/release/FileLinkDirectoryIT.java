@@ -1,5 +1,6 @@
 package io.picsou.it.release;
 
+import static io.picsou.it.fixtures.ContainerFixture.KAFKA_IMAGE;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -41,6 +42,8 @@ class FileLinkDirectoryIT {
   @Test
   void aVisibleDirectoryIsMountedWithTheSharedLabel() throws IOException {
     try (FileLink link = new FileLink(release, directory)) {
+      // No container may use an image that the customizer replaces. Nothing can pull this name.
+      link.withImage("Invalid").withChanges(container -> container.setDockerImageName(KAFKA_IMAGE));
       replicate(link);
 
       assertThat(link.workerA().getContainerInfo().getMounts())

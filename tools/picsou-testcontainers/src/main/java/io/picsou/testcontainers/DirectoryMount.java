@@ -11,37 +11,54 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 import org.testcontainers.containers.Container.ExecResult;
 import org.testcontainers.containers.ContainerLaunchException;
 import org.testcontainers.containers.GenericContainer;
+import org.testcontainers.images.RemoteDockerImage;
 
 /** The bind mount of a {@link FileLink}'s directory. */
-record DirectoryMount(Path directory) {
+final class DirectoryMount {
   /** The directory that the quick start's connectors name. */
   static final String TARGET = "/tmp/picsou";
 
-  /** Unlike withFileSystemBind, this pulls no helper image. */
-  void addTo(GenericContainer<?> container) {
-    Bind bind =
-        new Bind(directory.toString(), new Volume(TARGET), AccessMode.rw, SELContext.shared);
-    container.withCreateContainerCmdModifier(
+  private final Path directory;
+
+  /** The probe runs once for each image, so that the workers agree. */
+  private final Map<String, Boolean> isSupported = new ConcurrentHashMap<>();
+
+  DirectoryMount(Path directory) {
+    this.directory = directory;
+  }
+
+  /** Probes only when the worker is created, because the user's customizer may change its image. */
+  void addIfSupported(GenericContainer<?> worker) {
+    worker.withCreateContainerCmdModifier(
         create -> {
-          HostConfig host = create.getHostConfig();
-          List<Bind> binds = new ArrayList<>(List.of(host.getBinds()));
-          binds.add(bind);
-          host.withBinds(binds);
+          if (isSupported.computeIfAbsent(
+              create.getImage(), name -> worksWith(worker.getImage()))) {
+            addTo(create.getHostConfig());
+          }
         });
   }
 
+  /** Unlike withFileSystemBind, this pulls no helper image. */
+  private void addTo(HostConfig host) {
+    List<Bind> binds = new ArrayList<>(List.of(host.getBinds()));
+    binds.add(new Bind(directory.toString(), new Volume(TARGET), AccessMode.rw, SELContext.shared));
+    host.withBinds(binds);
+  }
+
   /** An engine that does not see the directory mounts an empty one, or refuses the container. */
-  boolean worksWith(String image) {
+  private boolean worksWith(RemoteDockerImage image) {
     try (GenericContainer<?> probe = new GenericContainer<>(image)) {
-      addTo(probe);
+      probe.withCreateContainerCmdModifier(create -> addTo(create.getHostConfig()));
       probe.withNetworkMode("none").withCommand("tail", "-f", "/dev/null").start();
       return isVisibleIn(probe);
     } catch (ContainerLaunchException e) {
-      // If the mount is not the cause, the start of the broker reports it.
+      // If the mount is not the cause, the start of the worker reports it.
       return false;
     }
   }

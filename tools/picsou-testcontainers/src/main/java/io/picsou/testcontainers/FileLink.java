@@ -111,8 +111,7 @@ public final class FileLink implements Startable {
     if (!sites.isStarted()) {
       files.prepare();
       DirectoryMount mount = new DirectoryMount(files.directory());
-      Consumer<ConnectContainer> setup = FileLink::tune;
-      sites.start(List.of(), mount.worksWith(sites.image()) ? setup.andThen(mount::addTo) : setup);
+      sites.start(List.of(), worker -> prepare(worker, mount));
       // The user's customizer may have added or removed a mount.
       if (!mount.isVisibleIn(workerA())) {
         relay = new DirectoryRelay(files.directory(), workerA(), workerB());
@@ -126,7 +125,8 @@ public final class FileLink implements Startable {
     return (relay == null ? "" : relay.describe()) + sites.describe();
   }
 
-  private static void tune(ConnectContainer worker) {
+  private static void prepare(ConnectContainer worker, DirectoryMount mount) {
+    mount.addIfSupported(worker);
     // Without this, the sink tasks of a restarted worker wait 45 s for their predecessors.
     worker.withSetting("consumer.session.timeout.ms", "10000");
     // The newer group protocol, which is the default from Kafka 5.0 on, refuses that setting.
