@@ -21,5 +21,6 @@ cp -r "$exporter" build/
 
 # The images run as users of their own, who must be able to read the mounts whatever the umask is.
 find "$plugins" build/jmx-exporter examples/{compose,connect,grafana,prometheus} \
-  -user "$(id -u)" ! -type l ! -perm -044 -exec chmod go+rX {} +
+  -user "$(id -u)" ! -type l ! -perm -044 -exec chmod go+rX {} + ||
+  say "the containers of docker-compose.yml may be unable to read these files"
 echo "# docker-compose.yml takes this file as proof that the plugins are built." >build/run-make-build-first.env
