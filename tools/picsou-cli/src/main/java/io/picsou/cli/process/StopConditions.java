@@ -9,8 +9,7 @@ import picocli.CommandLine.Option;
 
 /** The options that make a long-running command stop by itself. Not thread-safe. */
 public final class StopConditions {
-  /** After a longer time between two checks, the process was suspended and has not seen its log. */
-  private static final long SUSPENDED_NANOS = 2_000_000_000L;
+  private static final long MIN_SUSPENSION_NANOS = 2_000_000_000L;
 
   @Option(names = "--for", paramLabel = "SECONDS", description = "Stop after this time.")
   private Double seconds;
@@ -48,6 +47,12 @@ public final class StopConditions {
   private long lastProgressNanos = startNanos;
   private long drainedSinceNanos = startNanos;
   private long checkedAtNanos = startNanos;
+
+  /**
+   * After a longer time between two checks, the process was suspended and has not seen its log. It
+   * grows with each such time, so that a process whose checks are slow still stops.
+   */
+  private long suspensionNanos = MIN_SUSPENSION_NANOS;
 
   /** For how long work has been left since the last progress. An idle time does not count. */
   private long stuckNanos;
@@ -106,8 +111,10 @@ public final class StopConditions {
   }
 
   boolean met(Object progress, boolean drained, long now) {
-    if (now - checkedAtNanos > SUSPENDED_NANOS) {
+    if (now - checkedAtNanos > suspensionNanos) {
+      suspensionNanos = 2 * (now - checkedAtNanos);
       drainedSinceNanos = now;
+      checkedAtNanos = now;
     }
     if (!progress.equals(lastProgress)) {
       lastProgress = progress;
@@ -130,6 +137,7 @@ public final class StopConditions {
     lastProgressNanos = now;
     checkedAtNanos = now;
     stuckNanos = 0;
+    suspensionNanos = MIN_SUSPENSION_NANOS;
   }
 
   /** Returns the error message if {@code --give-up} has ended the command, and null otherwise. */

@@ -3,7 +3,10 @@ package io.picsou.cli.process;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import picocli.CommandLine;
 
 class StopConditionsTest {
@@ -15,13 +18,18 @@ class StopConditionsTest {
     return conditions.met("no progress", drained, startNanos + TimeUnit.SECONDS.toNanos(second));
   }
 
+  /** Checks every second in the closed range, and expects that the command continues. */
+  private void continuesDuring(int firstSecond, int lastSecond, boolean drained) {
+    for (int second = firstSecond; second <= lastSecond; second++) {
+      assertThat(metAt(second, drained)).as("second %d", second).isFalse();
+    }
+  }
+
   @Test
   void anIdleTimeDoesNotCountTowardsGivingUp() {
-    metAt(0, true);
-    metAt(100, true);
+    continuesDuring(0, 100, true);
+    continuesDuring(101, 159, false);
 
-    assertThat(metAt(101, false)).isFalse();
-    assertThat(metAt(159, false)).isFalse();
     assertThat(metAt(160, false)).isTrue();
     assertThat(conditions.stuck()).contains("60 s");
   }
@@ -29,18 +37,31 @@ class StopConditionsTest {
   @Test
   void aSuspendedProcessDoesNotTakeItsLogForIdle() {
     metAt(0, true);
-    for (int second = 200; second < 320; second++) {
-      assertThat(metAt(second, true)).isFalse();
-    }
+    continuesDuring(200, 319, true);
 
     assertThat(metAt(320, true)).isTrue();
   }
 
   @Test
+  void aSuspensionDoesNotCountTowardsGivingUp() {
+    continuesDuring(0, 10, false);
+    continuesDuring(200, 249, false);
+
+    assertThat(metAt(250, false)).isTrue();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aProcessWhoseChecksAreSlowStops(boolean drained) {
+    assertThat(IntStream.iterate(0, second -> second <= 130, second -> second + 5))
+        .anyMatch(second -> metAt(second, drained));
+  }
+
+  @Test
   void outagesWithoutProgressInBetweenAddUp() {
-    metAt(0, false);
-    metAt(40, false);
-    metAt(50, true);
+    continuesDuring(0, 40, false);
+    continuesDuring(41, 50, true);
+    continuesDuring(51, 69, false);
 
     assertThat(metAt(70, false)).isTrue();
   }
