@@ -17,7 +17,9 @@ import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.scan.ProgressListener;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -244,17 +246,17 @@ class ComparisonsIT {
 
   @Test
   void aPreparationThatKeepsLosingItsWatchSaysSo() throws InterruptedException {
-    Path backup = directory.resolve("backup");
-    Etcdctl.save(b, backup);
-    atB.put("other", "lost");
+    // Each of the three attempts ends below the revision at which its watch has begun.
+    Deque<Path> backups = new ArrayDeque<>();
+    for (int attempt = 0; attempt < 3; attempt++) {
+      backups.push(directory.resolve("backup-" + attempt));
+      Etcdctl.save(b, backups.peek());
+      atB.put("other", "lost");
+    }
     ProgressListener restoreAtTheEnd =
         (activity, done, total) -> {
-          if (done == 1) {
-            try (EtcdClient client = b.client(0)) {
-              IntStream.range(0, 20).forEach(i -> client.put("other", "lost"));
-            }
-          } else if (done == KEYS - 1) {
-            b.restore(backup, true);
+          if (done == KEYS - 1) {
+            b.restore(backups.pop(), true);
           }
         };
     try (LiveComparison live = new LiveComparison(site(a), site(b), restoreAtTheEnd)) {
