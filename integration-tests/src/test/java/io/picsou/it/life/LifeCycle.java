@@ -67,6 +67,7 @@ final class LifeCycle {
       case RECOVER -> context.pair().recover();
       case DELETE_TOPICS -> incidents.deleteTopics(site(step));
       case WIPE_KAFKA -> incidents.wipeKafka(site(step));
+      case STALE_STATUS -> site(step).kafka().writeStaleStatus();
       case COMPACT -> incidents.compact(site(step));
       case WRITE -> context.clients().awaitRounds(step.number());
       case BURST -> incidents.burst(step.number());

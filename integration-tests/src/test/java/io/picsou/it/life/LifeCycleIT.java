@@ -78,6 +78,11 @@ class LifeCycleIT {
     run("lost-topic", "start delete-topics:standby hand-over heal");
   }
 
+  @Test
+  void aStaleStatusOfTheConnectorsIsNoProblem() throws Exception {
+    run("stale-status", "start stale-status:standby heal stale-status:primary switch heal");
+  }
+
   private static void run(String name, String plan) throws Exception {
     LifeCycle.run(WORK.resolve(name), 1, Plan.parse(plan));
   }

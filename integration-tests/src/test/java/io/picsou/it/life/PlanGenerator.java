@@ -64,7 +64,7 @@ final class PlanGenerator {
       case 0 -> "cut";
       case 1 -> "fill" + role();
       case 2 -> oneOf("delete-topics", "delete-topics", "wipe-kafka") + role();
-      case 3 -> "stop";
+      case 3 -> oneOf("stop", "stop", "stale-status" + role());
       case 4 -> "stall" + role();
       default ->
           oneOf("kill", "freeze") + role() + oneOf(":member", ":member", ":broker", ":worker");

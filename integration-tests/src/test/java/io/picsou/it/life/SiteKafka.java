@@ -26,6 +26,10 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.Producer;
+import org.apache.kafka.clients.producer.ProducerRecord;
+import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
  * The broker and the worker of a site, with the settings that docs/install.md recommends. Not
@@ -35,6 +39,7 @@ final class SiteKafka implements AutoCloseable {
   private final KafkaBrokers broker;
   private final ConnectWorkers worker;
   private final ConnectClient rest;
+  private final String statusTopic;
   private final Map<Servers, Fault> faults = new HashMap<>();
 
   /** Describes the servers, which {@link #startEmpty} starts. */
@@ -52,6 +57,7 @@ final class SiteKafka implements AutoCloseable {
             "offset.flush.interval.ms", "5000",
             "metadata.max.age.ms", "5000",
             "request.timeout.ms", "10000"));
+    statusTopic = settings.getProperty("status.storage.topic");
     Jvm onLargeHost =
         new KafkaJvm(TestFiles.kafkaLibs(), List.of("-XX:ActiveProcessorCount=32"))
             .withHeap("512m");
@@ -144,6 +150,30 @@ final class SiteKafka implements AutoCloseable {
             admin.deleteTopics(topics).all().get();
             return topics;
           });
+    }
+  }
+
+  /** Writes what a suspended worker writes when it finds that another one has taken over. */
+  void writeStaleStatus() throws IOException, InterruptedException {
+    recover();
+    String status =
+        """
+        {"state":"UNASSIGNED","trace":null,"worker_id":"127.0.0.1:1","generation":0}""";
+    try (Producer<String, String> producer =
+        new KafkaProducer<>(
+            Map.of("bootstrap.servers", broker.bootstrap()),
+            new StringSerializer(),
+            new StringSerializer())) {
+      for (RegisteredConnector each : connectors()) {
+        Waits.retry(
+            "the status is written",
+            () ->
+                producer
+                    .send(
+                        new ProducerRecord<>(
+                            statusTopic, "status-connector-" + each.name(), status))
+                    .get());
+      }
     }
   }
 

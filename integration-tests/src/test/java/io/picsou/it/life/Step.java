@@ -32,6 +32,8 @@ record Step(Step.Kind kind, List<String> arguments) {
     DELETE_TOPICS(ROLE),
     /** A site's broker and worker start again without any topics, offsets or connectors. */
     WIPE_KAFKA(ROLE),
+    /** A worker that has lost its connectors overwrites their states with UNASSIGNED. */
+    STALE_STATUS(ROLE),
     /** An etcd cluster compacts its whole history. */
     COMPACT(ROLE),
     /** The clients send this many requests at their usual pace. */

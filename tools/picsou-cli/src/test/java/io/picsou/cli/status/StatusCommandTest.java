@@ -166,12 +166,22 @@ class StatusCommandTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"UNASSIGNED, false", "FAILED, false", "PAUSED, true", "STOPPED, true"})
+  @CsvSource({"FAILED, false", "PAUSED, true", "STOPPED, true"})
   void aRunningTaskIsAProblemOnlyIfItShouldNotRun(String state, boolean isProblem) {
     connectorState = state;
     connector("ours", "EtcdSource", List.of(task(0, "RUNNING")));
 
     assertThat(status(1, address()).contains("A task of ours is running")).isEqualTo(isProblem);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RUNNING, 3, false", "UNASSIGNED, 1, true"})
+  void anUnassignedInstanceIsAProblemOnlyIfATaskDoesNotRun(
+      String taskState, int exitCode, boolean isProblem) {
+    connectorState = "UNASSIGNED";
+    connector("ours", "EtcdSource", List.of(task(0, "RUNNING"), task(1, taskState)));
+
+    assertThat(status(exitCode, address()).contains("ours is unassigned.")).isEqualTo(isProblem);
   }
 
   @Test
