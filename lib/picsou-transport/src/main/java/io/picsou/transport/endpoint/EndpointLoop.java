@@ -81,6 +81,10 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   private final ReportedEntries reportedEntries;
 
   private final SlowTransfer slowTransfer = new SlowTransfer(System.nanoTime());
+
+  /** After this time, the keep-alive closes the connection of a silent peer. */
+  private final long silenceTimeoutNanos;
+
   private final Set<String> reported = new HashSet<>();
   private Application application;
   private Server server;
@@ -93,6 +97,8 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     this.limiter = limiter(identity);
     this.paths = core instanceof MultipathSender sender ? pathMonitor(identity, sender) : null;
     this.reportedEntries = new ReportedEntries(identity.link().sending());
+    ConnectionOptions connection = identity.options().connection();
+    this.silenceTimeoutNanos = connection.keepAlive().plus(connection.keepAliveTimeout()).toNanos();
     this.vouches = identity.vouches();
     for (int id = 0; !vouches && id < identity.link().sending().size(); id++) {
       core.greeted(Peer.sender(id), false);
@@ -335,6 +341,12 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
 
   boolean hasSlowTransfer() {
     return slowTransfer.isActive(System.nanoTime());
+  }
+
+  /** Returns whether a sender has stopped within a batch, and its connection may still time out. */
+  boolean awaitsSilentSender() {
+    return network.hasPartialBatchFromSender()
+        && slowTransfer.silentNanos(System.nanoTime()) < silenceTimeoutNanos;
   }
 
   Driver driver() {

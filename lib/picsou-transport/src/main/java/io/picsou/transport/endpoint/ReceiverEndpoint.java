@@ -169,10 +169,12 @@ public class ReceiverEndpoint implements AutoCloseable {
 
   /**
    * Returns whether the link makes progress that {@link #poll} does not show yet: a batch is
-   * arriving slowly, or a wait for fingerprints will end by itself.
+   * arriving slowly, or a wait for fingerprints or for the rest of a batch will end by itself.
    */
   public boolean isProgressing() {
-    return loop.hasSlowTransfer() || loop.network().admission().isWaitTimed();
+    return loop.hasSlowTransfer()
+        || loop.awaitsSilentSender()
+        || loop.network().admission().isWaitTimed();
   }
 
   /** Returns the exception that stopped the endpoint, or null while it is healthy. */
