@@ -230,6 +230,7 @@ class RotationOrderTest extends RotationFixture {
     "1, a-1-1.txt 1 9 9, a-1-2.txt 2 9 9, a-1.txt 3 9 9",
     "1, a-1.txt.2 2 3 3, a-1.txt.1 1 8 8, a-1.txt 3 9 9",
     "0, a-1.txt.2 1 2 3, a-1.txt.1 2 3 3, a-1.txt 3 9 9",
+    "0, a-1.txt.2.gz 2 3 3, a-1.txt.1 1 2 2, a-1.txt 3 4 4",
     "0, a-1.txt.2.gz 9 9 9, a-1.txt.1 9 9 9, a-1.txt 9 9 9"
   })
   void theUsualDirectionIsReportedUnlessTheFilesShowIt(

@@ -92,11 +92,12 @@ final class NameOrder {
             .filter(each -> !sorted(each).equals(sorted(usual)))
             .min(Comparator.comparingLong(this::inversions))
             .orElse(usual);
+    boolean isLogrotate = usual.countsDown() && hasDelayedCompression();
     long against = inversions(usual);
     if (timed.equals(usual) || against == 0 || against < inversions(timed)) {
       boolean isShown =
           timed.equals(usual)
-              || (usual.countsDown() && hasDelayedCompression())
+              || isLogrotate
               || (inversions(timed) > 0 && (!usual.countsDown() || wasRenumbered(usual)));
       return new Choice(usual, isShown ? Basis.NAMES : Basis.CONVENTION);
     }
@@ -111,7 +112,7 @@ final class NameOrder {
     boolean mayBeCopy =
         followsNames
             && !hasLostFirstFile(timed)
-            && ((mayBeCopied(files) && !wasCurrentCreatedByRotation(timed))
+            && ((mayBeCopied(files) && (isLogrotate || !wasCurrentCreatedByRotation(timed)))
                 || isCurrentOlder(timed));
     if (inversions(timed) == 0 && !mayBeEdited && !mayBeCopy) {
       return new Choice(timed, Basis.TIMES);
@@ -119,8 +120,7 @@ final class NameOrder {
     if (!usual.countsDown()) {
       return new Choice(usual, against == inversions(timed) ? Basis.CONVENTION : Basis.UNDECIDED);
     }
-    boolean isUsualKnown =
-        hasDelayedCompression() || (hasOlderFollower(timed) && !hasOlderFollower(usual));
+    boolean isUsualKnown = isLogrotate || (hasOlderFollower(timed) && !hasOlderFollower(usual));
     return new Choice(usual, isUsualKnown ? Basis.NAMES : Basis.UNDECIDED);
   }
 
