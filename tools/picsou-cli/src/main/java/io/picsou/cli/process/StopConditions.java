@@ -9,8 +9,6 @@ import picocli.CommandLine.Option;
 
 /** The options that make a long-running command stop by itself. Not thread-safe. */
 public final class StopConditions {
-  private static final long MIN_SUSPENSION_NANOS = 2_000_000_000L;
-
   @Option(names = "--for", paramLabel = "SECONDS", description = "Stop after this time.")
   private Double seconds;
 
@@ -44,15 +42,13 @@ public final class StopConditions {
   private boolean untilFailure;
 
   private final long startNanos = System.nanoTime();
-  private long lastProgressNanos = startNanos;
-  private long drainedSinceNanos = startNanos;
   private long checkedAtNanos = startNanos;
 
-  /**
-   * After a longer time between two checks, the process was suspended and has not seen its log. It
-   * grows with each such time, so that a process whose checks are slow still stops.
-   */
-  private long suspensionNanos = MIN_SUSPENSION_NANOS;
+  /** The time between the last two checks. */
+  private long intervalNanos;
+
+  /** For how long no work has been left since the last progress or work. */
+  private long idleNanos;
 
   /** For how long work has been left since the last progress. An idle time does not count. */
   private long stuckNanos;
@@ -90,7 +86,7 @@ public final class StopConditions {
    */
   public boolean met(Pipeline pipeline) {
     if (pipeline.isLinkProgressing()) {
-      onProgress(System.nanoTime());
+      lastProgress = null; // Any activity differs from that, and so counts as progress.
     }
     boolean failed = untilFailure && !pipeline.failures().isEmpty();
     boolean met = met(pipeline.activity(), pipeline.drained()) || failed;
@@ -111,33 +107,27 @@ public final class StopConditions {
   }
 
   boolean met(Object progress, boolean drained, long now) {
-    if (now - checkedAtNanos > suspensionNanos) {
-      suspensionNanos = 2 * (now - checkedAtNanos);
-      drainedSinceNanos = now;
-      checkedAtNanos = now;
-    }
+    // A suspended process has not seen its log, so a single long interval hardly counts.
+    long observedNanos = Math.min(now - checkedAtNanos, 2 * intervalNanos);
+    intervalNanos = now - checkedAtNanos;
+    checkedAtNanos = now;
     if (!progress.equals(lastProgress)) {
       lastProgress = progress;
-      onProgress(now);
+      idleNanos = 0;
+      stuckNanos = 0;
+    } else if (drained) {
+      idleNanos += observedNanos;
+    } else {
+      idleNanos = 0;
+      stuckNanos += observedNanos;
     }
     if (!drained) {
-      drainedSinceNanos = now;
-      stuckNanos += now - checkedAtNanos;
       stuck = idleSeconds != null && limitReached(giveUpSeconds, stuckNanos);
     }
-    checkedAtNanos = now;
-    long idleNanos = now - Math.max(lastProgressNanos, drainedSinceNanos);
     return stuck
         || endOfInput
         || limitReached(seconds, now - startNanos)
         || limitReached(idleSeconds, idleNanos);
-  }
-
-  private void onProgress(long now) {
-    lastProgressNanos = now;
-    checkedAtNanos = now;
-    stuckNanos = 0;
-    suspensionNanos = MIN_SUSPENSION_NANOS;
   }
 
   /** Returns the error message if {@code --give-up} has ended the command, and null otherwise. */

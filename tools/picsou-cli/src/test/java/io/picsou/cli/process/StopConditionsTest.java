@@ -12,7 +12,7 @@ import picocli.CommandLine;
 class StopConditionsTest {
   private final StopConditions conditions =
       CommandLine.populateCommand(new StopConditions(), "--until-idle", "120", "--give-up", "60");
-  private final long startNanos = System.nanoTime();
+  private final long startNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
 
   private boolean metAt(int second, boolean drained) {
     return conditions.met("no progress", drained, startNanos + TimeUnit.SECONDS.toNanos(second));
@@ -36,18 +36,19 @@ class StopConditionsTest {
 
   @Test
   void aSuspendedProcessDoesNotTakeItsLogForIdle() {
-    metAt(0, true);
-    continuesDuring(200, 319, true);
+    continuesDuring(0, 10, true);
+    continuesDuring(200, 210, true);
+    continuesDuring(400, 495, true);
 
-    assertThat(metAt(320, true)).isTrue();
+    assertThat(metAt(496, true)).isTrue();
   }
 
   @Test
   void aSuspensionDoesNotCountTowardsGivingUp() {
     continuesDuring(0, 10, false);
-    continuesDuring(200, 249, false);
+    continuesDuring(200, 247, false);
 
-    assertThat(metAt(250, false)).isTrue();
+    assertThat(metAt(248, false)).isTrue();
   }
 
   @ParameterizedTest
