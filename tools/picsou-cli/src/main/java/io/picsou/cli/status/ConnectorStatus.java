@@ -58,8 +58,14 @@ record ConnectorStatus(
     return kind.endsWith("Sink");
   }
 
+  /**
+   * Only tasks replicate, so the instance may be unassigned. That state may also be wrong: a worker
+   * that was suspended overwrites the new owner's RUNNING with it.
+   */
   boolean runs() {
-    return state.equals(RUNNING) && !tasks.isEmpty() && tasks.stream().allMatch(Task::runs);
+    return (state.equals(RUNNING) || state.equals("UNASSIGNED"))
+        && !tasks.isEmpty()
+        && tasks.stream().allMatch(Task::runs);
   }
 
   /** Returns the workers of the tasks that are not running, or of all tasks if all are running. */

@@ -84,7 +84,7 @@ record Verdict(List<String> problems, List<String> unknown) {
 
   static void addFailures(ConnectorStatus connector, List<String> problems) {
     String name = connector.name();
-    if (!connector.state().equals(ConnectorStatus.RUNNING) && !runsWithoutInstance(connector)) {
+    if (!connector.state().equals(ConnectorStatus.RUNNING) && !connector.runs()) {
       problems.add("%s is %s.".formatted(name, word(connector.state())));
     } else if (connector.tasks().isEmpty()) {
       problems.add("%s has no task.".formatted(name));
@@ -99,16 +99,6 @@ record Verdict(List<String> problems, List<String> unknown) {
         problems.add("A task of %s is %s (%s).".formatted(name, word(task.state()), location));
       }
     }
-  }
-
-  /**
-   * Only tasks replicate. The instance's state may also be wrong: a worker that was suspended
-   * overwrites the new owner's RUNNING with UNASSIGNED, which then stays.
-   */
-  private static boolean runsWithoutInstance(ConnectorStatus connector) {
-    return connector.state().equals("UNASSIGNED")
-        && !connector.tasks().isEmpty()
-        && connector.tasks().stream().allMatch(Task::runs);
   }
 
   /** Reports the largest lag among the replicas. */
