@@ -281,10 +281,32 @@ class CopyRepairTest {
     }
     byte[] torn = Arrays.copyOf(whole, backup.length + bytesOf(3) + 1);
 
-    Files.move(Files.write(directory.resolve("tmp"), torn), file, REPLACE_EXISTING);
+    Path replacement = Files.write(directory.resolve("tmp"), torn);
+    shiftModificationTime(replacement, -1);
+    Files.move(replacement, file, REPLACE_EXISTING);
 
     assertResumes();
     assertThat(Path.of(file + ".damaged")).doesNotExist();
+  }
+
+  @Test
+  void aTransferOfTextIntoANewFileMayStallAfterTheCheckpoint() throws IOException {
+    copy("lines", 0, "b");
+    int stall = backup.length + bytesOf(3) + 1;
+    Files.move(file, directory.resolve("aside"));
+    Files.write(file, Arrays.copyOf(whole, stall));
+    shiftModificationTime(file, 60);
+    retry();
+    assertThat(file).hasBinaryContent(Arrays.copyOf(whole, stall));
+
+    Files.write(file, Arrays.copyOfRange(whole, stall, whole.length), APPEND);
+    assertResumes();
+  }
+
+  /** A test is faster than a tick of the file system's clock. */
+  private static void shiftModificationTime(Path path, int seconds) throws IOException {
+    Files.setLastModifiedTime(
+        path, FileTime.from(Files.getLastModifiedTime(path).toInstant().plusSeconds(seconds)));
   }
 
   @ParameterizedTest

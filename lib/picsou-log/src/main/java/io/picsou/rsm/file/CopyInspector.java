@@ -13,6 +13,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
+import java.nio.file.attribute.FileTime;
 import java.util.Optional;
 
 /** Examines the end of a copy, without its lock and without changing it. */
@@ -43,10 +44,28 @@ final class CopyInspector {
               found.size(),
               found.lastModifiedTime(),
               checkpointBytes,
-              isTorn || found.size() != bytes));
+              isTorn || found.size() != bytes,
+              isInstalled(file, found.lastModifiedTime())));
     } catch (NoSuchFileException e) {
       return Optional.empty();
     }
+  }
+
+  /**
+   * A rename sets a file's change time, but not its modification time. Both are equal if it follows
+   * the last write within one tick of the clock, so the checkpoint's change time counts too.
+   */
+  private static boolean isInstalled(Path file, FileTime modified) throws IOException {
+    try {
+      return changeTime(file).compareTo(modified) > 0
+          || changeTime(LogCheckpoint.file(file)).compareTo(modified) >= 0;
+    } catch (NoSuchFileException | UnsupportedOperationException e) {
+      return false;
+    }
+  }
+
+  private static FileTime changeTime(Path file) throws IOException {
+    return (FileTime) Files.getAttribute(file, "unix:ctime");
   }
 
   private static long checkpointBytes(Path file, FileFormat format) throws IOException {

@@ -11,6 +11,8 @@ import java.util.Objects;
  * @param fileKey identifies that file across renames, or is null if the system cannot
  * @param checkpointBytes the size that the file had at its checkpoint, or 0
  * @param isTorn whether the file ends inside an entry
+ * @param isInstalled whether the file or its checkpoint was put in place after the last write to
+ *     the file
  */
 public record CopyState(
     Path file,
@@ -18,7 +20,8 @@ public record CopyState(
     long bytes,
     FileTime modified,
     long checkpointBytes,
-    boolean isTorn) {
+    boolean isTorn,
+    boolean isInstalled) {
 
   /** Returns whether nothing has written or replaced the file since an earlier state. */
   public boolean isUnchangedSince(CopyState earlier) {

@@ -153,7 +153,9 @@ public final class RepairGuard {
 
   /**
    * A copy of a live text file can end inside a line, which its writer completes. That is safe only
-   * if no program still writes the file, so it must be another one than this task has seen.
+   * if no program still writes the file, so it must be another one than this task has seen. A
+   * transfer can create a new file under the same name, so it must also have been put in place
+   * after its last write.
    */
   private boolean isRenamedText(CopyState found) {
     Object seen = suspect == null ? openedKey : suspect.fileKey();
@@ -161,6 +163,7 @@ public final class RepairGuard {
         && !Files.isDirectory(copy)
         && seen != null
         && !seen.equals(found.fileKey())
+        && found.isInstalled()
         && found.checkpointBytes() > 0
         && found.bytes() >= found.checkpointBytes();
   }
