@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Checks the chart, the table of claims, the README's results and the releases of all tables
- * against the committed results.
+ * Checks the chart, the table of claims, the README's results, and the releases and CPUs of all
+ * tables against the committed results.
  */
 class PublishedResultsTest {
   private static final Path DOCS = Path.of("..", "..", "docs");
@@ -42,14 +42,16 @@ class PublishedResultsTest {
     "release 1.0.0, [b](results/new.txt), the release of new",
     "release 2.0.0, [b](results/new.txt) release 1.0.0, the stated releases",
     "some build, [b](results/new.txt), the stated releases",
+    "release 2.0.0 on CPU B, [d](results/model.txt), the CPU model of model",
     "release 2.0.0, 42, the links to raw results",
     "release 2.0.0, [c](results/dirty.txt), the committed build of dirty"
   })
-  void aTableOfMixedOrUnknownReleasesIsRefused(
+  void aTableWithAWrongCaptionIsRefused(
       String caption, String cell, String error, @TempDir Path results) throws IOException {
     Files.writeString(results.resolve("old.txt"), "picsou 1.0.0+0a; 2 CPUs");
     Files.writeString(results.resolve("new.txt"), "picsou 2.0.0+0b; 2 CPUs");
     Files.writeString(results.resolve("dirty.txt"), "picsou 2.0.0+0b.dirty; 2 CPUs");
+    Files.writeString(results.resolve("model.txt"), "picsou 2.0.0+0b; 2 CPUs (CPU A); today");
     String page = "## Rates\n\n" + caption + "\n\n| " + cell + " |\n";
 
     assertThatThrownBy(() -> assertOneReleasePerTable(page, results)).hasMessageContaining(error);
@@ -78,7 +80,10 @@ class PublishedResultsTest {
         "%d of %d checks hold".formatted(holding, rows.size()));
   }
 
-  /** A table, or the paragraph before it, must state one release and link its raw results. */
+  /**
+   * A table, or the paragraph before it, must state one release, link its raw results, and name
+   * their CPUs.
+   */
   private static void assertOneReleasePerTable(String page, Path results) throws IOException {
     assertThat(page).containsPattern(TABLE);
     for (MatchResult table : TABLE.matcher(page).results().toList()) {
@@ -89,9 +94,11 @@ class PublishedResultsTest {
       List<String> names = find(RAW_RESULT, text);
       assertThat(names).as("the links to raw results in %s", text).isNotEmpty();
       for (String name : names) {
-        assertThat(RawResult.read(results, name).release())
-            .as("the release of %s", name)
-            .isEqualTo(stated.get(0));
+        RawResult result = RawResult.read(results, name);
+        assertThat(result.release()).as("the release of %s", name).isEqualTo(stated.get(0));
+        result
+            .cpuModel()
+            .ifPresent(model -> assertThat(text).as("the CPU model of %s", name).contains(model));
       }
     }
   }

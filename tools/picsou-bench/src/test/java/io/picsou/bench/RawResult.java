@@ -6,12 +6,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** The text file that {@code scripts/benchmarks.sh} writes for a measurement. */
 record RawResult(String name, String text) {
   private static final Pattern BUILD = Pattern.compile("(?m)^picsou ([\\d.]+)\\+(\\p{XDigit}+);");
+  private static final Pattern CPU_MODEL = Pattern.compile("; \\d+ CPUs \\((.+?)\\);");
 
   static RawResult read(Path results, String name) throws IOException {
     return new RawResult(name, Files.readString(results.resolve(name + ".txt")));
@@ -23,6 +25,11 @@ record RawResult(String name, String text) {
 
   String commit() {
     return build().group(2);
+  }
+
+  /** Results from before release 1.9.0 do not name the model. */
+  Optional<String> cpuModel() {
+    return CPU_MODEL.matcher(text).results().map(match -> match.group(1)).findFirst();
   }
 
   /** Returns the number after the first match of a regular expression at the start of a line. */

@@ -20,6 +20,7 @@ final class ReadmeResults {
 
   private final Path results;
   private final Map<String, String> releases = new TreeMap<>();
+  private final Map<String, String> cpuModels = new TreeMap<>();
   private final StringBuilder rows =
       new StringBuilder("| Measurement | Picsou | Compared with |\n| --- | ---: | --- |\n");
 
@@ -36,10 +37,14 @@ final class ReadmeResults {
     table.mirrorMaker();
     table.fileLink();
     table.recovery();
-    Set<String> release = Set.copyOf(table.releases.values());
-    assertThat(release).as("the releases of %s", table.releases).hasSize(1);
-    return "The table has medians of three rounds of release %s, and a clearly better result is in bold. All servers share one machine with two CPUs.\n\n%s"
-        .formatted(release.iterator().next(), table.rows);
+    return "The table has medians of three rounds of release %s, and a clearly better result is in bold. All servers share one machine with two %s CPUs.\n\n%s"
+        .formatted(commonValue(table.releases), commonValue(table.cpuModels), table.rows);
+  }
+
+  private static String commonValue(Map<String, String> valuesByResult) {
+    Set<String> values = Set.copyOf(valuesByResult.values());
+    assertThat(values).as("the distinct values of %s", valuesByResult).hasSize(1);
+    return values.iterator().next();
   }
 
   private void limitedNics() throws IOException {
@@ -62,12 +67,17 @@ final class ReadmeResults {
 
   private void longLine() throws IOException {
     RawResult result = read("long-line-cubic");
+    double slowest = result.numberAfter("MIRRORMAKER +[\\d,]+");
+    double fastest = result.numberAfter("MIRRORMAKER +[\\d,]+ +[\\d,]+");
+    double picsou = result.numberAfter("PICSOU");
+    // The rate of one connection varies widely, so only a result outside its range is clearly
+    // better or worse.
     row(
         "[Throughput with packet loss](%s#a-long-distance-network-with-packet-loss) of 0.1%%, a round-trip time of 60 ms, and Linux's default congestion control",
-        result.numberAfter("PICSOU"),
-        result.numberAfter("MIRRORMAKER"),
-        RATE,
-        "with MirrorMaker 2, which needs a single TCP connection to keep the order");
+        value(picsou, RATE, picsou > fastest),
+        value(result.numberAfter("MIRRORMAKER"), RATE, slowest > picsou),
+        "with MirrorMaker 2, which needs a single TCP connection to keep the order. Its rounds vary from %s to %s."
+            .formatted(twoDigits(slowest), twoDigits(fastest)));
   }
 
   private void workerLoss() throws IOException {
@@ -131,19 +141,21 @@ final class ReadmeResults {
   private RawResult read(String name) throws IOException {
     RawResult result = RawResult.read(results, name);
     releases.put(name, result.release());
+    assertThat(result.cpuModel()).as("the CPU model of %s", name).isPresent();
+    cpuModels.put(name, result.cpuModel().orElseThrow());
     return result;
   }
 
   /** A higher rate is better, and a lower value of any other unit. */
   private void row(String measurement, double picsou, double other, String unit, String rival) {
     double lead = unit.equals(RATE) ? picsou / other : other / picsou;
+    row(measurement, value(picsou, unit, lead > TIE), value(other, unit, 1 / lead > TIE), rival);
+  }
+
+  private void row(String measurement, String picsou, String other, String rival) {
     rows.append(
         "| %s | %s | %s %s |\n"
-            .formatted(
-                measurement.formatted("docs/benchmarks.md"),
-                value(picsou, unit, lead > TIE),
-                value(other, unit, 1 / lead > TIE),
-                rival));
+            .formatted(measurement.formatted("docs/benchmarks.md"), picsou, other, rival));
   }
 
   private static String value(double number, String unit, boolean isBetter) {
