@@ -282,7 +282,7 @@ class CopyRepairTest {
     byte[] torn = Arrays.copyOf(whole, backup.length + bytesOf(3) + 1);
 
     Path replacement = Files.write(directory.resolve("tmp"), torn);
-    shiftModificationTime(replacement, -1);
+    Files.setLastModifiedTime(replacement, FileTime.fromMillis(0)); // before the checkpoint
     Files.move(replacement, file, REPLACE_EXISTING);
 
     assertResumes();
@@ -295,18 +295,15 @@ class CopyRepairTest {
     int stall = backup.length + bytesOf(3) + 1;
     Files.move(file, directory.resolve("aside"));
     Files.write(file, Arrays.copyOf(whole, stall));
-    shiftModificationTime(file, 60);
+    // The file is newer than its checkpoint, and its attributes change later, as with chmod.
+    FileTime checkpointed =
+        (FileTime) Files.getAttribute(Path.of(file + ".checkpoint"), "unix:ctime");
+    Files.setLastModifiedTime(file, FileTime.from(checkpointed.toInstant().plusNanos(1_000)));
     retry();
     assertThat(file).hasBinaryContent(Arrays.copyOf(whole, stall));
 
     Files.write(file, Arrays.copyOfRange(whole, stall, whole.length), APPEND);
     assertResumes();
-  }
-
-  /** A test is faster than a tick of the file system's clock. */
-  private static void shiftModificationTime(Path path, int seconds) throws IOException {
-    Files.setLastModifiedTime(
-        path, FileTime.from(Files.getLastModifiedTime(path).toInstant().plusSeconds(seconds)));
   }
 
   @ParameterizedTest

@@ -52,20 +52,16 @@ final class CopyInspector {
   }
 
   /**
-   * A rename sets a file's change time, but not its modification time. Both are equal if it follows
-   * the last write within one tick of the clock, so the checkpoint's change time counts too.
+   * A rename sets the checkpoint's change time. That of the file shows nothing, because chmod or a
+   * new hard link sets it too, also during a transfer.
    */
   private static boolean isInstalled(Path file, FileTime modified) throws IOException {
     try {
-      return changeTime(file).compareTo(modified) > 0
-          || changeTime(LogCheckpoint.file(file)).compareTo(modified) >= 0;
+      FileTime changed = (FileTime) Files.getAttribute(LogCheckpoint.file(file), "unix:ctime");
+      return changed.compareTo(modified) >= 0;
     } catch (NoSuchFileException | UnsupportedOperationException e) {
       return false;
     }
-  }
-
-  private static FileTime changeTime(Path file) throws IOException {
-    return (FileTime) Files.getAttribute(file, "unix:ctime");
   }
 
   private static long checkpointBytes(Path file, FileFormat format) throws IOException {

@@ -11,8 +11,7 @@ import java.util.Objects;
  * @param fileKey identifies that file across renames, or is null if the system cannot
  * @param checkpointBytes the size that the file had at its checkpoint, or 0
  * @param isTorn whether the file ends inside an entry
- * @param isInstalled whether the file or its checkpoint was put in place after the last write to
- *     the file
+ * @param isInstalled whether the checkpoint was put in place after the last write to the file
  */
 public record CopyState(
     Path file,

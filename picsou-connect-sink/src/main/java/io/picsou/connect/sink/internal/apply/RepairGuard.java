@@ -154,8 +154,8 @@ public final class RepairGuard {
   /**
    * A copy of a live text file can end inside a line, which its writer completes. That is safe only
    * if no program still writes the file, so it must be another one than this task has seen. A
-   * transfer can create a new file under the same name, so it must also have been put in place
-   * after its last write.
+   * transfer can create a new file under the same name, so its checkpoint must also have been put
+   * in place after its last write.
    */
   private boolean isRenamedText(CopyState found) {
     Object seen = suspect == null ? openedKey : suspect.fileKey();
