@@ -62,21 +62,32 @@ final class RotationIndex {
       lastInFile.pollLastEntry();
     }
     lastInFile.put(position.next(), position);
-    if (lastInFile.size() > capacity) {
-      capacity = Math.min(MAX_FILES, countFiles() + SPARE_FILES);
-    }
-    while (lastInFile.size() > capacity) {
-      lastInFile.pollFirstEntry();
-    }
   }
 
   /** Adds the last position of each file that a batch has lines of. */
-  void addAll(Batch batch) {
+  synchronized void addAll(Batch batch) {
+    int files = lastInFile.size();
     Position end = batch.endPosition();
     for (int count = 1; !isInSameFile(batch.positionAfter(count), end); count++) {
       add(batch.positionAfter(count));
     }
     add(end);
+    // Only a rotation shows that the directory is in use. At a start, it may not be mounted yet.
+    if (lastInFile.size() > Math.max(files, capacity)) {
+      discardOldOffsets();
+    }
+  }
+
+  /**
+   * Discards the offsets of deleted files. If there are too many files, the oldest offset stays,
+   * because a replay can read on from it through the files that have none.
+   */
+  private void discardOldOffsets() {
+    capacity = Math.min(MAX_FILES, countFiles() + SPARE_FILES);
+    while (lastInFile.size() > capacity) {
+      long oldest = lastInFile.firstKey();
+      lastInFile.remove(capacity == MAX_FILES ? lastInFile.higherKey(oldest) : oldest);
+    }
   }
 
   private long countFiles() {

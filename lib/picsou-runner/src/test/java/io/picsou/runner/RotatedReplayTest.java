@@ -110,6 +110,11 @@ class RotatedReplayTest {
     }
   }
 
+  private void deleteCopy() throws IOException {
+    Files.delete(copy());
+    Files.delete(Path.of(copy() + ".checkpoint"));
+  }
+
   private void assertStops(String missing) throws IOException {
     try (Pipeline unused = start()) {
       await().atMost(TIMEOUT).until(() -> !failed.isEmpty());
@@ -123,21 +128,38 @@ class RotatedReplayTest {
     writeDays(50);
     copyAll();
     Files.writeString(file(-1), "restored from a backup\n");
-    Files.delete(copy());
-    Files.delete(Path.of(copy() + ".checkpoint"));
+    deleteCopy();
 
     copyAll();
   }
 
-  /** A search of the directory for each file takes several minutes. */
+  /** A search of the directory for each file would exceed the timeout. */
   @Test
-  void aLostCopyGetsManyFilesInTime() throws IOException {
-    for (int day = 0; day < 1_500; day++) {
+  void aLostCopyGetsMoreFilesThanHaveAnOffset() throws IOException {
+    for (int day = 0; day < RotationIndex.MAX_FILES + 100; day++) {
       write(day, "order " + day + "\n");
     }
     copyAll();
-    Files.delete(copy());
-    Files.delete(Path.of(copy() + ".checkpoint"));
+    deleteCopy();
+
+    copyAll();
+  }
+
+  @Test
+  void aStartWithoutTheFilesKeepsTheirOffsets() throws IOException {
+    int days = 2 * RotationIndex.SPARE_FILES;
+    writeDays(days);
+    copyAll();
+    Path aside = Files.createDirectory(directory.resolve("aside"));
+    for (int day = 0; day < days - 2; day++) {
+      Files.move(file(day), aside.resolve(file(day).getFileName()));
+    }
+    write(days - 1, "late\n");
+    copyAll();
+    for (int day = 0; day < days - 2; day++) {
+      Files.move(aside.resolve(file(day).getFileName()), file(day));
+    }
+    deleteCopy();
 
     copyAll();
   }
