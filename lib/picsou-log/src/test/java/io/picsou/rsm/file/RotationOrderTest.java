@@ -352,15 +352,19 @@ class RotationOrderTest extends RotationFixture {
     assertCopies(300);
   }
 
-  @Test
-  void aLaterArchiveWithAnEarlierDateStopsARestartedSource() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anOldArchiveMayBeRestoredWithANewTime(boolean restarts) throws Exception {
     beginWith("a-1.txt.20270102.gz", "a-1.txt.20270103.gz");
     read();
-    write("a-1.txt.20261104.gz", 2);
-    write("a-1.txt", 3);
-    restart();
+    write("a-1.txt.20261104.gz", 9);
+    write("a-1.txt", 2);
+    if (restarts) {
+      restart();
+    }
 
-    assertStopsBefore(201, "imply another order");
+    assertThat(readWarnings()).singleElement().asString().contains("20261104.gz", "is not read");
+    assertCopies(300);
   }
 
   @Test

@@ -54,7 +54,9 @@ final class UnreadFiles {
         ListedFile before = known.get(other.name().stem());
         boolean isUnknown = before == null && order.isDated(index);
         boolean mayBeLater = isUnknown && hasTrueTime && other.wasWrittenAfter(file);
+        // An archive that was edited or restored looks like a later one, so it is only reported.
         if (mayBeLater
+            && !other.isCompressed()
             && !(known.isEmpty() && mayBeRewritten(other, file))
             && !order.isCopy(other)) {
           return RotationOrder.contradiction(other, file);
@@ -90,10 +92,9 @@ final class UnreadFiles {
         && order.get(order.predecessor(own).orElseThrow()).isNewerThan(order.get(own));
   }
 
-  /** An edit leaves an uncompressed file that nothing has renamed since, unlike a rotation. */
+  /** An edit leaves a file that nothing has renamed since, unlike a rotation. */
   private static boolean mayBeRewritten(ListedFile file, ListedFile own) {
-    return !(file.isCompressed() || file.wasChangedAfterWriting())
-        || NameOrder.mayBeCopied(List.of(own, file));
+    return !file.wasChangedAfterWriting() || NameOrder.mayBeCopied(List.of(own, file));
   }
 
   private void report(ListedFile file, RotationOrder order, ListedFile own) throws IOException {
