@@ -1,5 +1,6 @@
 package io.picsou.runner;
 
+import io.picsou.connect.config.internal.LinkTask;
 import io.picsou.connect.config.internal.Placement;
 import java.time.Duration;
 import java.util.HashMap;
@@ -108,6 +109,9 @@ final class SinkWorker extends Worker {
   private void step() throws InterruptedException {
     context.takeSeeks().forEach(this::seek);
     boolean moved = putNext();
+    if (task instanceof LinkTask link) {
+      subscriptions.values().forEach(each -> link.logReaches(each.topic().logEnd()));
+    }
     if (commitDue()) {
       commit();
     }

@@ -55,6 +55,7 @@ final class Topic {
   private long heldBytes;
   private long next;
   private volatile long end;
+  private volatile long logEnd;
   private boolean closed;
   private volatile boolean full;
   private volatile long confirmed;
@@ -121,6 +122,9 @@ final class Topic {
     long bytes = Batch.bytes(records);
     lock.lockInterruptibly();
     try {
+      if (isLog() && !heartbeats) {
+        logEnd = offsetOf(records.get(records.size() - 1), next) + 1;
+      }
       while (!closed && (abandoned() || !hasRoom(records.size(), bytes))) {
         full = true;
         subscriptions.forEach(Subscription::signal);
@@ -158,6 +162,14 @@ final class Topic {
 
   private boolean hasRoom(int records, long bytes) {
     return held.isEmpty() || (heldBytes + bytes <= maxBytes && heldRecords + records <= maxRecords);
+  }
+
+  /**
+   * Returns the last entry that the source has read, even if it still waits for room. Heartbeats do
+   * not count. It is 0 if the source has read nothing yet, or reads no log.
+   */
+  long logEnd() {
+    return logEnd;
   }
 
   /** Returns the index of the positions from which the source can replay records. */

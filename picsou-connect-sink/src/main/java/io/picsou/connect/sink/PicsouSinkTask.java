@@ -129,6 +129,14 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
   }
 
   @Override
+  public void logReaches(long last) {
+    Sender current = sender;
+    if (current != null) {
+      current.logReaches(last);
+    }
+  }
+
+  @Override
   void reset() {
     log = new TopicLog(link.options().batching().batchBytes());
     stall = new StallMonitor(link.link(), stallTimeout);

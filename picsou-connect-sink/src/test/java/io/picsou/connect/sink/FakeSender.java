@@ -127,6 +127,9 @@ final class FakeSender implements Sender {
   }
 
   @Override
+  public void logReaches(long last) {}
+
+  @Override
   public boolean isProgressing() {
     return isProgressing;
   }

@@ -81,6 +81,18 @@ class SenderRecoveryTest {
   }
 
   @Test
+  void aReceiverThatConnectsLearnsOfEntriesThatAreNotOfferedYet() {
+    start(Fixtures.link(1, 3), LinkOptions.defaults());
+    sender.onLogEnd(500, nowNanos);
+    sender.greeted(Peer.receiver(2), false);
+
+    assertThat(sender.poll())
+        .satisfies(each -> assertThat(each.peer()).isEqualTo(Peer.receiver(2)))
+        .extracting(each -> ((Message.Probe) each.message()).offered())
+        .isEqualTo(500L);
+  }
+
+  @Test
   void aLostPieceTakesAnotherPathOnlyAfterEnoughComplaints() {
     Cluster receiving = Fixtures.cluster("B", 4, new Thresholds(1, 1));
     start(new Link("link", Fixtures.cluster("A", 1), receiving), LinkOptions.defaults());

@@ -7,4 +7,7 @@ public interface LinkTask {
    * call this.
    */
   boolean isProgressing();
+
+  /** Tells a sender that its log reaches at least this entry, which may not be in its topic yet. */
+  default void logReaches(long last) {}
 }

@@ -25,6 +25,8 @@ public interface Sender extends AutoCloseable {
   /** Announces the fingerprint of the entries that are offered next. */
   void identifyLog(LogFingerprint fingerprint);
 
+  void logReaches(long last);
+
   long taken();
 
   long quacked();
@@ -81,6 +83,11 @@ public interface Sender extends AutoCloseable {
       @Override
       public void identifyLog(LogFingerprint fingerprint) {
         endpoint.identifyLog(fingerprint);
+      }
+
+      @Override
+      public void logReaches(long last) {
+        endpoint.logReaches(last);
       }
 
       @Override
