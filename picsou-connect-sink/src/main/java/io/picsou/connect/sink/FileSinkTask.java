@@ -17,6 +17,7 @@ public final class FileSinkTask extends ApplierSinkTask {
   private MisplacedCopy misplaced;
   private RepairGuard repairs;
   private boolean hasRequestedCommit;
+  private long checkpointed;
 
   /** Called by the worker. */
   public FileSinkTask() {
@@ -50,13 +51,16 @@ public final class FileSinkTask extends ApplierSinkTask {
     return true;
   }
 
-  /**
-   * Commits the first entries at once, because only an offset shows a later task that a copy
-   * exists.
-   */
   @Override
   void afterBatch() {
-    if (!hasRequestedCommit && durable().orElse(0) > 0) {
+    long durable = durable().orElse(0);
+    if (durable != checkpointed) {
+      checkpointed = durable;
+      repairs.onCheckpoint();
+    }
+    // The first entries are committed at once, because only an offset shows a later task that a
+    // copy exists.
+    if (!hasRequestedCommit && durable > 0) {
       hasRequestedCommit = true;
       context.requestCommit();
     }

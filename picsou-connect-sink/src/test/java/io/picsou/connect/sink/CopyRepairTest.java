@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.SplittableRandom;
@@ -282,23 +283,33 @@ class CopyRepairTest {
     byte[] torn = Arrays.copyOf(whole, backup.length + bytesOf(3) + 1);
 
     Path replacement = Files.write(directory.resolve("tmp"), torn);
-    Files.setLastModifiedTime(replacement, FileTime.fromMillis(0)); // before the checkpoint
+    Path checkpoint = Path.of(file + ".checkpoint");
+    Files.move(
+        Files.copy(checkpoint, directory.resolve("tmp.checkpoint")), checkpoint, REPLACE_EXISTING);
     Files.move(replacement, file, REPLACE_EXISTING);
 
     assertResumes();
     assertThat(Path.of(file + ".damaged")).doesNotExist();
   }
 
-  @Test
-  void aTransferOfTextIntoANewFileMayStallAfterTheCheckpoint() throws IOException {
+  /** Neither a checkpoint from before the transfer nor a backup with hard links shows a rename. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aTransferOfTextIntoANewFileMayStallAfterTheCheckpoint(boolean hasNewCheckpoint)
+      throws IOException {
     copy("lines", 0, "b");
     int stall = backup.length + bytesOf(3) + 1;
     Files.move(file, directory.resolve("aside"));
     Files.write(file, Arrays.copyOf(whole, stall));
-    // The file is newer than its checkpoint, and its attributes change later, as with chmod.
-    FileTime checkpointed =
-        (FileTime) Files.getAttribute(Path.of(file + ".checkpoint"), "unix:ctime");
-    Files.setLastModifiedTime(file, FileTime.from(checkpointed.toInstant().plusNanos(1_000)));
+    Path checkpoint = Path.of(file + ".checkpoint");
+    if (hasNewCheckpoint) {
+      // A test is faster than a tick of the file system's clock.
+      Files.move(Files.copy(checkpoint, directory.resolve("tmp")), checkpoint, REPLACE_EXISTING);
+      Files.setLastModifiedTime(file, FileTime.from(Instant.now().plusSeconds(60)));
+    } else {
+      Files.createLink(directory.resolve("backup"), file);
+      Files.createLink(directory.resolve("backup.checkpoint"), checkpoint);
+    }
     retry();
     assertThat(file).hasBinaryContent(Arrays.copyOf(whole, stall));
 

@@ -52,8 +52,8 @@ final class CopyInspector {
   }
 
   /**
-   * A rename sets the checkpoint's change time. That of the file shows nothing, because chmod or a
-   * new hard link sets it too, also during a transfer.
+   * A rename sets the checkpoint's change time. So does chmod or a new hard link, which keep its
+   * file key.
    */
   private static boolean isInstalled(Path file, FileTime modified) throws IOException {
     try {

@@ -59,12 +59,16 @@ public final class RepairGuard {
 
   private final Path copy;
   private final Path flag;
+  private final Path checkpoint;
   private final boolean isText;
   private final Instant started = Instant.now();
   private Cause cause = Cause.NONE;
 
   /** Identifies the file that the task has last opened, or is null. */
   private Object openedKey;
+
+  /** Identifies the checkpoint that the task has last read or written, or is null. */
+  private Object checkpointKey;
 
   /** The state in which the task has left a copy that has failed or was changed. */
   private CopyState left;
@@ -84,6 +88,7 @@ public final class RepairGuard {
   public RepairGuard(Path copy, boolean isText) {
     this.copy = copy;
     this.flag = copy.toAbsolutePath().resolveSibling(copy.getFileName() + ".damaged");
+    this.checkpoint = flag.resolveSibling(copy.getFileName() + ".checkpoint");
     this.isText = isText;
   }
 
@@ -99,7 +104,8 @@ public final class RepairGuard {
     }
     try {
       EntryApplier applier = opener.get();
-      openedKey = fileKey();
+      openedKey = fileKey(copy);
+      onCheckpoint();
       cause = Cause.NONE;
       setFlag(false);
       return applier;
@@ -115,6 +121,11 @@ public final class RepairGuard {
       }
       throw e;
     }
+  }
+
+  /** Records that the task has written its checkpoint. */
+  public void onCheckpoint() {
+    checkpointKey = fileKey(checkpoint);
   }
 
   /** Records the state of a copy that the task has closed because of a failure. */
@@ -154,8 +165,8 @@ public final class RepairGuard {
   /**
    * A copy of a live text file can end inside a line, which its writer completes. That is safe only
    * if no program still writes the file, so it must be another one than this task has seen. A
-   * transfer can create a new file under the same name, so its checkpoint must also have been put
-   * in place after its last write.
+   * transfer can create a new file under the same name, so another checkpoint must also have been
+   * put in place after its last write.
    */
   private boolean isRenamedText(CopyState found) {
     Object seen = suspect == null ? openedKey : suspect.fileKey();
@@ -163,6 +174,7 @@ public final class RepairGuard {
         && !Files.isDirectory(copy)
         && seen != null
         && !seen.equals(found.fileKey())
+        && !Objects.equals(checkpointKey, fileKey(checkpoint))
         && found.isInstalled()
         && found.checkpointBytes() > 0
         && found.bytes() >= found.checkpointBytes();
@@ -202,9 +214,9 @@ public final class RepairGuard {
     }
   }
 
-  private Object fileKey() {
+  private static Object fileKey(Path file) {
     try {
-      return Files.readAttributes(copy, BasicFileAttributes.class).fileKey();
+      return Files.readAttributes(file, BasicFileAttributes.class).fileKey();
     } catch (IOException e) {
       return null;
     }
