@@ -79,14 +79,13 @@ final class RotationIndex {
   }
 
   /**
-   * Discards the offsets of deleted files. If there are too many files, the oldest offset stays,
-   * because a replay can read on from it through the files that have none.
+   * Discards the offsets of files that seem to be deleted, or that are too many. The oldest offset
+   * stays, because a replay can read on from it through files that have none.
    */
   private void discardOldOffsets() {
     capacity = Math.min(MAX_FILES, countFiles() + SPARE_FILES);
     while (lastInFile.size() > capacity) {
-      long oldest = lastInFile.firstKey();
-      lastInFile.remove(capacity == MAX_FILES ? lastInFile.higherKey(oldest) : oldest);
+      lastInFile.remove(lastInFile.higherKey(lastInFile.firstKey()));
     }
   }
 

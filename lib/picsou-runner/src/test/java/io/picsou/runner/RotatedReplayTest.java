@@ -21,6 +21,8 @@ import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Runs the real connectors on a rotated log, whose copy loses lines. The names have only dates, so
@@ -145,8 +147,9 @@ class RotatedReplayTest {
     copyAll();
   }
 
-  @Test
-  void aStartWithoutTheFilesKeepsTheirOffsets() throws IOException {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aLostCopyGetsFilesThatWereMissingAtAStart(boolean rotates) throws IOException {
     int days = 2 * RotationIndex.SPARE_FILES;
     writeDays(days);
     copyAll();
@@ -154,7 +157,7 @@ class RotatedReplayTest {
     for (int day = 0; day < days - 2; day++) {
       Files.move(file(day), aside.resolve(file(day).getFileName()));
     }
-    write(days - 1, "late\n");
+    write(rotates ? days : days - 1, "late\n");
     copyAll();
     for (int day = 0; day < days - 2; day++) {
       Files.move(aside.resolve(file(day).getFileName()), file(day));
