@@ -63,7 +63,11 @@ final class PairVerifyCommand implements Callable<Integer> {
     try (ProgressOutput err = ProgressOutput.start(spec.commandLine().getErr());
         PairSession session =
             new PairSession(
-                pair, new RestLogin().security(), ProgressOutput.silent(), Duration.ZERO, null)) {
+                pair,
+                new RestLogin().security(),
+                ProgressOutput.silent(),
+                Duration.ofSeconds(timeoutSeconds),
+                null)) {
       progress = err;
       session.contactEtcd();
       SplitCheck.require(pair, null);

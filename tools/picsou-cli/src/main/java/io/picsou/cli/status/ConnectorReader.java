@@ -34,7 +34,7 @@ final class ConnectorReader {
    */
   List<ConnectorStatus> connectors(boolean committed)
       throws IOException, InterruptedException, ExecutionException {
-    RestResponse all = client.send(Request.get("/connectors?expand=status&expand=info"));
+    RestResponse all = list();
     if (!all.isSuccess() || !all.isObject()) {
       throw new IOException(all.isSuccess() ? "it is not a Connect worker" : all.error());
     }
@@ -56,6 +56,17 @@ final class ConnectorReader {
     } finally {
       threads.shutdownNow();
     }
+  }
+
+  /** A worker that is starting lists no connectors, so an empty list needs a confirmation. */
+  private RestResponse list() throws IOException, InterruptedException {
+    Request list = Request.get("/connectors?expand=status&expand=info");
+    RestResponse first = client.send(list);
+    if (!first.isSuccess() || !first.isEmpty()) {
+      return first;
+    }
+    RestResponse startup = client.send(ConnectClient.STARTUP_CHECK);
+    return startup.isServerError() ? startup : client.send(list);
   }
 
   /** Fetches a connector's offsets. They are unavailable during a rebalance. */

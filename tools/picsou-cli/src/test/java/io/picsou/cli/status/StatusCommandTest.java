@@ -33,6 +33,7 @@ class StatusCommandTest {
   private HttpServer worker;
   private String authorization;
   private boolean askedForOffsets;
+  private boolean isStarting;
   private String connectorState = "RUNNING";
 
   @BeforeEach
@@ -52,7 +53,11 @@ class StatusCommandTest {
     String path = exchange.getRequestURI().getPath();
     String name = path.replaceFirst("^/connectors/?", "").replaceFirst("/offsets$", "");
     askedForOffsets |= path.endsWith("/offsets");
-    Object found = name.isEmpty() ? connectors : Map.of("offsets", offsets.get(name));
+    // A request for a single connector is answered only when the worker has started.
+    isStarting &= name.isEmpty();
+    Object listed = isStarting ? Map.of() : connectors;
+    Object found =
+        name.isEmpty() ? listed : Map.of("offsets", offsets.getOrDefault(name, List.of()));
     byte[] body = new ObjectMapper().writeValueAsString(found).getBytes(UTF_8);
     exchange.sendResponseHeaders(200, body.length);
     exchange.getResponseBody().write(body);
@@ -233,6 +238,14 @@ class StatusCommandTest {
           .contains("* JMX of " + gone + " does not answer: Connection refused")
           .containsPattern("reader +w0:8083 +running +7");
     }
+  }
+
+  @Test
+  void waitsForTheConnectorsOfAWorkerThatIsStarting() {
+    connector("writer", "EtcdSink", List.of(task(0, "FAILED")));
+    isStarting = true;
+
+    assertThat(status(1, address())).contains("A task of writer is failed");
   }
 
   @Test

@@ -233,13 +233,9 @@ public final class ConnectCluster {
     }
   }
 
-  /**
-   * A worker that is starting omits connectors from its list until it has read its config topic. A
-   * request for a single connector is answered only after that, even if no connector has the name.
-   */
   private void awaitStartup() throws InterruptedException {
     if (!started) {
-      awaitReadiness(Request.get(connectorPath("picsou-startup-check")));
+      awaitReadiness(ConnectClient.STARTUP_CHECK);
       started = true;
     }
   }

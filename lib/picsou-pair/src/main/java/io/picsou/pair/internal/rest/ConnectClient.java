@@ -39,13 +39,19 @@ public final class ConnectClient {
   private static final Duration RETRY_BACKOFF = Duration.ofMillis(300);
   private static final int MAX_REDIRECTS = 5;
 
-  /** A load balancer may pass a request to a starting worker more than once. */
-  private static final int MAX_REPEATS = 3;
+  /** A load balancer may pass a request to a starting worker many times in a row. */
+  private static final int MAX_REPEATS = 16;
 
   /**
    * Every gateway must route this, and a worker answers it without Kafka and without its leader.
    */
   public static final Request PING = Request.get("/connectors");
+
+  /**
+   * A worker that is starting omits connectors from its list until it has read its config topic. A
+   * request for a single connector is answered only after that, even if no connector has the name.
+   */
+  public static final Request STARTUP_CHECK = Request.get(connectorPath("picsou-startup-check"));
 
   /** 303 is excluded: it asks for a GET, whose success would be mistaken for that of the change. */
   private static final Set<Integer> REDIRECTS = Set.of(301, 302, 307, 308);

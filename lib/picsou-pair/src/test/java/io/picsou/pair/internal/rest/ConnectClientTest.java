@@ -61,6 +61,13 @@ class ConnectClientTest {
           send(exchange, 200, "{}");
         }
       }
+      case "unlucky" -> {
+        if (requests.size() < 12 && !exchange.getRequestMethod().equals("GET")) {
+          sendAsStarting(exchange);
+        } else {
+          send(exchange, 200, "{}");
+        }
+      }
       case "moved" -> redirect(exchange, "/worker/connectors");
       case "elsewhere" -> redirect(exchange, elsewhere);
       case "loop" -> redirect(exchange, "/loop/connectors");
@@ -140,7 +147,7 @@ class ConnectClientTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"started", "balancer"})
+  @ValueSource(strings = {"started", "balancer", "unlucky"})
   void repeatsARequestThatAStartingWorkerHasMissed(String base) throws Exception {
     assertThat(client(base).send(CREATE).isSuccess()).isTrue();
   }
