@@ -71,6 +71,7 @@ final class Topic {
     this.maxRecords = options.topicRecords();
     this.next = next;
     this.end = next;
+    this.logEnd = isLog() ? next : 0;
     this.confirmed = next;
   }
 
@@ -166,7 +167,7 @@ final class Topic {
 
   /**
    * Returns the last entry that the source has read, even if it still waits for room. Heartbeats do
-   * not count. It is 0 if the source has read nothing yet, or reads no log.
+   * not count. It is 0 if the source reads no log.
    */
   long logEnd() {
     return logEnd;

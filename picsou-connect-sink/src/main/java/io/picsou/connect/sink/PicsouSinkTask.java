@@ -132,6 +132,8 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
   public void logReaches(long last) {
     Sender current = sender;
     if (current != null) {
+      // The report asks for acknowledgments, which only receivers of this log may give.
+      current.identifyLog(continuity.fingerprint());
       current.logReaches(last);
     }
   }

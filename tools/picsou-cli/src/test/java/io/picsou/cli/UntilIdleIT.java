@@ -2,6 +2,7 @@ package io.picsou.cli;
 
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.picsou.local.LocalPorts;
 import io.picsou.runner.ConnectorFile;
@@ -25,6 +26,8 @@ import org.junit.jupiter.api.io.TempDir;
 /** One of three receivers runs with --until-idle, while the sender holds entries back. */
 @Tag("slow")
 class UntilIdleIT {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
   private final List<Integer> ports = LocalPorts.next(3);
 
   @TempDir private Path directory;
@@ -34,8 +37,24 @@ class UntilIdleIT {
     Files.writeString(directory.resolve("a.txt"), "order\n".repeat(1_000));
 
     try (Pipeline unused = start(Integer.MAX_VALUE, reader(), sender())) {
-      assertThat(runReceiverUntilItGivesUp()).contains("up to 1000, but delivery stands at 0");
+      assertThat(runReceiver(1)).contains("up to 1000, but delivery stands at 0");
     }
+  }
+
+  @Test
+  void aReceiverThatHasMissedARunCatchesUpFromARestartedSender() throws IOException {
+    Files.writeString(directory.resolve("a.txt"), "order\n".repeat(1_000));
+    ConnectorFile sink =
+        connector("quorum", FakeConnectors.Sink.class.getName(), Map.of("topics", "b0,b1"));
+    try (Pipeline first =
+        start(Integer.MAX_VALUE, reader(), sender(), receiver(0), receiver(1), sink)) {
+      await().atMost(TIMEOUT).until(() -> first.activity() > 0 && first.drained());
+    }
+
+    try (Pipeline unused = start(Integer.MAX_VALUE, reader(), sender())) {
+      runReceiver(0);
+    }
+    assertThat(directory.resolve("b.txt")).hasSameBinaryContentAs(directory.resolve("a.txt"));
   }
 
   @Test
@@ -47,7 +66,7 @@ class UntilIdleIT {
 
     // The other receiver acknowledges nothing, so the first batch keeps the sender's topic full.
     try (Pipeline unused = start(1, reader(), sender(), receiver(0), stalled)) {
-      assertThat(runReceiverUntilItGivesUp()).containsPattern("delivery stands at [1-9]");
+      assertThat(runReceiver(1)).containsPattern("delivery stands at [1-9]");
     }
   }
 
@@ -62,7 +81,7 @@ class UntilIdleIT {
     return Pipeline.start(List.of(connectors), options, failure -> {});
   }
 
-  private String runReceiverUntilItGivesUp() throws IOException {
+  private String runReceiver(int expectedExitCode) throws IOException {
     StringWriter err = new StringWriter();
     int exitCode =
         Picsou.commandLine()
@@ -71,10 +90,10 @@ class UntilIdleIT {
                 "run",
                 file(receiver(2)),
                 file(writer()),
-                "--until-idle=5",
+                "--until-idle=3",
                 "--give-up=10",
                 "--offsets=" + directory.resolve("b.offsets"));
-    assertThat(exitCode).as("%s", err).isEqualTo(1);
+    assertThat(exitCode).as("%s", err).isEqualTo(expectedExitCode);
     return err.toString();
   }
 

@@ -84,6 +84,9 @@ class SenderRecoveryTest {
   void aReceiverThatConnectsLearnsOfEntriesThatAreNotOfferedYet() {
     start(Fixtures.link(1, 3), LinkOptions.defaults());
     sender.onLogEnd(500, nowNanos);
+    for (int receiver = 0; receiver < 3; receiver++) {
+      assertThat(sender.poll().message()).isInstanceOf(Message.Probe.class);
+    }
     sender.greeted(Peer.receiver(2), false);
 
     assertThat(sender.poll())
