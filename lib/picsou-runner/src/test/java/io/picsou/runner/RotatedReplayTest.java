@@ -93,7 +93,8 @@ class RotatedReplayTest {
           .untilAsserted(
               () ->
                   assertThat(copy())
-                      .hasContent(written.substring(0, written.lastIndexOf("\n") + 1)));
+                      .content()
+                      .isEqualTo(written.substring(0, written.lastIndexOf("\n") + 1)));
       await().atMost(TIMEOUT).until(pipeline::drained);
     }
   }
