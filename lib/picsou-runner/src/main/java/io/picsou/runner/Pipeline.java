@@ -1,5 +1,6 @@
 package io.picsou.runner;
 
+import io.picsou.connect.config.internal.CopyConnector;
 import io.picsou.connect.config.internal.LinkTask;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -48,7 +49,7 @@ public final class Pipeline implements AutoCloseable {
   private final List<Connector> connectors = new ArrayList<>();
   private final List<SourceWorker> sources = new ArrayList<>();
   private final List<SinkWorker> sinks = new ArrayList<>();
-  private final List<LinkTask> links = new ArrayList<>();
+  private final Map<String, LinkTask> links = new LinkedHashMap<>();
   private final OffsetCommitter committer;
   private final TransferTimer timer = new TransferTimer();
   private final Consumer<Failure> onFailure;
@@ -104,17 +105,26 @@ public final class Pipeline implements AutoCloseable {
           .topics()
           .forEach(name -> sink.subscribe(topics.computeIfAbsent(name, this::newTopic)));
       sinks.add(sink);
-      addIfLink(plugin.task());
+      addIfLink(plugin);
+      if (checked.connector() instanceof CopyConnector copy) {
+        for (SourceWorker source : sources) {
+          if (links.containsKey(source.name()) && checked.topics().contains(source.ownTopic())) {
+            links
+                .get(source.name())
+                .continueCopy(last -> copy.fingerprint(plugin.taskSettings(), last));
+          }
+        }
+      }
     } else {
       Plugin<SourceTask> plugin = PluginLoader.start(checked, SourceTask.class, offsets);
       sources.add(new SourceWorker(plugin, topics, offsets, this::fail));
-      addIfLink(plugin.task());
+      addIfLink(plugin);
     }
   }
 
-  private void addIfLink(Object task) {
-    if (task instanceof LinkTask link) {
-      links.add(link);
+  private void addIfLink(Plugin<?> plugin) {
+    if (plugin.task() instanceof LinkTask link) {
+      links.put(plugin.name(), link);
     }
   }
 
@@ -218,7 +228,7 @@ public final class Pipeline implements AutoCloseable {
 
   /** Returns whether a link makes progress that {@link #activity} does not show yet. */
   public boolean isLinkProgressing() {
-    return links.stream().anyMatch(LinkTask::isProgressing);
+    return links.values().stream().anyMatch(LinkTask::isProgressing);
   }
 
   /**
@@ -236,12 +246,23 @@ public final class Pipeline implements AutoCloseable {
   }
 
   /**
+   * Returns the senders whose log the receivers refuse, by name, each with the reason. Their
+   * records may be confirmed nevertheless, by acknowledgments for the other log.
+   */
+  public Map<String, String> refusals() {
+    Map<String, String> refusals = new LinkedHashMap<>();
+    links.forEach((name, link) -> refusals.compute(name, (same, none) -> link.logRefusal()));
+    return refusals;
+  }
+
+  /**
    * Returns whether the pipeline has caught up: every source has reported that its log has nothing
-   * new, every running sink has confirmed all records, and the offsets are saved unless a failed
-   * sink prevents that. Heartbeats after the last change do not count.
+   * new, every running sink has confirmed all records, no sender's log is refused, and the offsets
+   * are saved unless a failed sink prevents that. Heartbeats after the last change do not count.
    */
   public boolean drained() {
     return outages().isEmpty()
+        && refusals().isEmpty()
         && sources.stream().noneMatch(SourceWorker::hasBacklog)
         && sinks.stream().allMatch(sink -> sink.failed() || sink.drained())
         && (sinks.stream().anyMatch(Worker::failed)

@@ -4,15 +4,17 @@ import io.picsou.connect.config.ConnectorSettings;
 import io.picsou.connect.config.RecordSettings;
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.SettingsGroup;
+import io.picsou.connect.config.internal.CopyConnector;
 import io.picsou.connect.config.internal.RsmReplicas;
 import io.picsou.rsm.file.FileConfig;
+import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /**
  * Writes a log to a file. If the source is a file of the same format, the result is a byte-for-byte
  * copy.
  */
-public final class FileSinkConnector extends AbstractSinkConnector {
+public final class FileSinkConnector extends AbstractSinkConnector implements CopyConnector {
   static final ConnectorSettings SETTINGS =
       ConnectorSettings.of(
           RecordSettings.sink(),
@@ -23,6 +25,12 @@ public final class FileSinkConnector extends AbstractSinkConnector {
   /** Called by the worker. */
   public FileSinkConnector() {
     super(SETTINGS, FileSinkTask.class, FileSinkTasks.class);
+  }
+
+  @Override
+  public String fingerprint(Map<String, String> settings, long last) {
+    AbstractConfig config = SETTINGS.parse(RsmReplicas.resolve(settings, 0));
+    return new FileConfig(config).fingerprint(last).toString();
   }
 
   @Override

@@ -129,6 +129,12 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
   }
 
   @Override
+  public String logRefusal() {
+    Sender current = sender;
+    return current == null ? null : current.logRefusal();
+  }
+
+  @Override
   public void logReaches(long last) {
     Sender current = sender;
     if (current != null) {

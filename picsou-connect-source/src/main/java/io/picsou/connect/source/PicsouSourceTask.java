@@ -8,6 +8,7 @@ import io.picsou.connect.source.internal.link.Receiver;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.connect.source.internal.records.OffsetLink;
 import io.picsou.core.entry.Frame;
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.internal.metrics.MetricRegistration;
 import io.picsou.transport.internal.metrics.PositionMetrics;
@@ -19,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -54,6 +56,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
   private final LongSupplier nanoTime;
   private final long maxOutstanding;
   private final CountDownLatch stopped = new CountDownLatch(1);
+  private LongFunction<String> copyFingerprint = last -> LogFingerprint.UNKNOWN.toString();
   private LinkConfig link;
   private long startedNanos;
   private long delivered;
@@ -94,6 +97,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
       return List.of();
     }
     Receiver current = openReceiver();
+    requireLogOfCopy(current);
     try {
       return pollBatch(current, timeout);
     } catch (IllegalStateException e) {
@@ -104,6 +108,21 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
       throw TaskErrors.endpoint(
           "receiving", "picsou.receive.window.bytes", link.link().id(), cause);
     }
+  }
+
+  private void requireLogOfCopy(Receiver current) {
+    String difference = current.copyDifference();
+    if (difference != null) {
+      throw new ConnectException(
+          ("The file of receiver %d of link %s is a copy of another log than the one that now arrives:"
+                  + " they differ %s. Nothing was overwritten. See docs/troubleshooting.md#another-log")
+              .formatted(link.replica(), link.link().id(), difference));
+    }
+  }
+
+  @Override
+  public void continueCopy(LongFunction<String> fingerprint) {
+    copyFingerprint = fingerprint;
   }
 
   /**
@@ -197,7 +216,8 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
   private Receiver openReceiver() throws InterruptedException {
     if (receiver == null) {
       try {
-        Receiver opened = opener.open(link, delivered);
+        LogFingerprint copy = LogFingerprint.parse(copyFingerprint.apply(delivered));
+        Receiver opened = opener.open(link, delivered, copy);
         linkMetrics = WorkerMetrics.register(SourceTaskContext.class, context, opened.metrics());
         receiver = opened;
         if (stopped.getCount() == 0) {

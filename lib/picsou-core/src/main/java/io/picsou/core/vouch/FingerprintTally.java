@@ -41,6 +41,10 @@ public final class FingerprintTally {
   /** The senders that have sent entries without a fingerprint, as those of older releases do. */
   private final BitSet unidentified = new BitSet();
 
+  /** The last fingerprints of senders that contradict the copy, by replica ID. */
+  private final Map<Integer, LogFingerprint> contradictingCopy = new LinkedHashMap<>();
+
+  private LogFingerprint copy = LogFingerprint.UNKNOWN;
   private LogFingerprint adopted = LogFingerprint.UNKNOWN;
   private Timer timer = Timer.NOT_STARTED;
   private long deadlineNanos;
@@ -56,6 +60,37 @@ public final class FingerprintTally {
   /** Returns the fingerprint of the log whose entries the receiver delivers. It only grows. */
   public LogFingerprint adopted() {
     return adopted;
+  }
+
+  /**
+   * Sets the fingerprint of the entries that the receiver has delivered before its start. It keeps
+   * other logs out, but is never adopted, because the copy may be the wrong one, and peers would
+   * adopt it too. Call this before the first replica is admitted.
+   */
+  public void continueCopy(LogFingerprint fingerprint) {
+    copy = fingerprint;
+  }
+
+  /** Returns the fingerprint that replicas must match. */
+  public LogFingerprint required() {
+    return adopted.merge(copy);
+  }
+
+  /** Returns a fingerprint that the receiver would have adopted without its copy, or null. */
+  public LogFingerprint otherLogThanCopy() {
+    for (LogFingerprint other : contradictingCopy.values()) {
+      long stake =
+          link.sending()
+              .stakeOf(
+                  id ->
+                      contradictingCopy.containsKey(id)
+                          && contradictingCopy.get(id).matches(other));
+      if (adopted.matches(other)
+          && (votes() ? stake >= link.sending().honestStake() : isMajority(stake))) {
+        return other;
+      }
+    }
+    return null;
   }
 
   /** Returns the last fingerprint of a replica that was admitted. */
@@ -75,7 +110,12 @@ public final class FingerprintTally {
       return true;
     }
     LogFingerprint before = announced.put(peer, fingerprint);
-    if (!adopted.matches(fingerprint) && isQuorum(peer.side(), each -> !adopted.matches(each))) {
+    if (peer.side() == Side.SENDING) {
+      contradictingCopy.compute(
+          peer.replica(), (id, old) -> copy.matches(fingerprint) ? null : fingerprint);
+    }
+    LogFingerprint required = required();
+    if (!required.matches(fingerprint) && isQuorum(peer.side(), each -> !required.matches(each))) {
       announced.compute(peer, (same, refused) -> before);
       return false;
     }
@@ -189,7 +229,11 @@ public final class FingerprintTally {
       return isQuorum(Side.SENDING, agrees);
     }
     long stake = stake(Side.SENDING, agrees);
-    return stake > link.sending().totalStake() - stake || (stake > 0 && mayMinorityDecide());
+    return isMajority(stake) || (stake > 0 && mayMinorityDecide());
+  }
+
+  private boolean isMajority(long stake) {
+    return stake > link.sending().totalStake() - stake;
   }
 
   /**

@@ -47,6 +47,44 @@ class FingerprintTallyTest {
   }
 
   @Test
+  void aCopyKeepsAnotherLogOutBeforeAnythingIsAdopted() {
+    FingerprintTally tally = tally(Thresholds.crash(3));
+    tally.continueCopy(LOG);
+
+    assertThat(tally.admit(Peer.sender(0), OTHER, 0)).isFalse();
+    assertThat(tally.admit(Peer.receiver(1), OTHER, 0)).isFalse();
+    assertThat(tally.otherLogThanCopy()).as("a minority").isNull();
+    assertThat(tally.adopted()).as("what peers are told").isEqualTo(LogFingerprint.UNKNOWN);
+
+    assertThat(tally.admit(Peer.sender(1), OTHER, 0)).isFalse();
+    assertThat(tally.otherLogThanCopy()).isEqualTo(OTHER);
+  }
+
+  @Test
+  void aCopyIsNotWrongIfItsLogWasAdoptedOrItsOpponentsDisagree() {
+    FingerprintTally tally = tally(Thresholds.crash(3));
+    tally.continueCopy(LOG);
+    tally.admit(Peer.sender(0), OTHER, 0);
+    tally.admit(Peer.sender(1), LogFingerprintTest.of(2_000, 2), 0);
+    assertThat(tally.otherLogThanCopy()).isNull();
+
+    tally.admit(Peer.receiver(1), LOG, 0);
+    assertThat(tally.admit(Peer.sender(1), OTHER, 0)).isFalse();
+    assertThat(tally.otherLogThanCopy()).isNull();
+  }
+
+  @Test
+  void withAVoteACopyAdmitsTheSenderThatIsOutvoted() {
+    FingerprintTally tally = tally(new Thresholds(1, 1));
+    tally.continueCopy(LOG);
+
+    assertThat(tally.admit(Peer.sender(0), OTHER, 0)).isTrue();
+    assertThat(tally.otherLogThanCopy()).isNull();
+    assertThat(tally.admit(Peer.sender(1), OTHER, 0)).isFalse();
+    assertThat(tally.otherLogThanCopy()).isEqualTo(OTHER);
+  }
+
+  @Test
   void aPeerThatHasDecidedSparesTheWait() {
     FingerprintTally tally = tally(Thresholds.crash(3));
 

@@ -1,11 +1,13 @@
 package io.picsou.rsm.file;
 
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.internal.FileOffset;
 import io.picsou.rsm.internal.ResumableFileReader;
 import io.picsou.rsm.internal.rotation.RotatedPattern;
 import io.picsou.rsm.internal.rotation.RotationFields;
+import java.io.IOException;
 import java.nio.file.FileSystems;
 import java.nio.file.Path;
 import java.util.Locale;
@@ -160,6 +162,20 @@ public final class FileConfig {
               : LineApplier.open(path(), disk);
     }
     return new CopyGuard(path(), format(), config.originals().containsKey(FORMAT), file);
+  }
+
+  /**
+   * Returns the fingerprint of the file's entries up to this one. It is unknown if the file cannot
+   * be read, which its reader or applier reports.
+   */
+  public LogFingerprint fingerprint(long last) {
+    FingerprintReader reader = new FingerprintReader(path(), format());
+    try {
+      reader.advanceTo(last, null);
+      return reader.fingerprint();
+    } catch (IOException | RsmException e) {
+      return LogFingerprint.UNKNOWN;
+    }
   }
 
   /**

@@ -51,20 +51,27 @@ public class ReceiverEndpoint implements AutoCloseable {
 
   /** Exists for the deprecated subclass. Use {@link #open(Link, int, EndpointOptions, long)}. */
   protected ReceiverEndpoint(Link link, int replica, EndpointOptions options, long delivered) {
-    this(
-        EndpointIdentity.of(link, Peer.receiver(replica), options),
-        options.strategy().receiver(link, replica, options.link(), delivered));
+    this(link, replica, options, delivered, LogFingerprint.UNKNOWN);
   }
 
   /** Exists for the deprecated subclass. */
   protected ReceiverEndpoint(
       Link link, int replica, EndpointOptions options, ReceiverProtocol core) {
-    this(EndpointIdentity.of(link, Peer.receiver(replica), options), core);
+    this(EndpointIdentity.of(link, Peer.receiver(replica), options), core, LogFingerprint.UNKNOWN);
   }
 
-  private ReceiverEndpoint(EndpointIdentity identity, ReceiverProtocol core) {
+  private ReceiverEndpoint(
+      Link link, int replica, EndpointOptions options, long delivered, LogFingerprint copy) {
+    this(
+        EndpointIdentity.of(link, Peer.receiver(replica), options),
+        options.strategy().receiver(link, replica, options.link(), delivered),
+        copy);
+  }
+
+  private ReceiverEndpoint(EndpointIdentity identity, ReceiverProtocol core, LogFingerprint copy) {
     this.core = core;
     this.loop = new EndpointLoop(identity, core);
+    loop.network().admission().continueCopy(copy);
     this.delivered = core.delivered();
     this.durable.set(delivered);
     this.backlog = new Backlog(delivered);
@@ -84,6 +91,17 @@ public class ReceiverEndpoint implements AutoCloseable {
   public static ReceiverEndpoint open(
       Link link, int replica, EndpointOptions options, long delivered) {
     return new ReceiverEndpoint(link, replica, options, delivered);
+  }
+
+  /**
+   * Opens the receiving end of an existing copy. It refuses the replicas of other logs from the
+   * start, because they would take its acknowledgments for their own entries.
+   *
+   * @param copy the fingerprint of the entries up to {@code delivered}
+   */
+  public static ReceiverEndpoint open(
+      Link link, int replica, EndpointOptions options, long delivered, LogFingerprint copy) {
+    return new ReceiverEndpoint(link, replica, options, delivered, copy);
   }
 
   /**
@@ -138,6 +156,14 @@ public class ReceiverEndpoint implements AutoCloseable {
   /** Returns the fingerprint of the log that all entries polled so far belong to. */
   public LogFingerprint fingerprint() {
     return loop.network().admission().fingerprint();
+  }
+
+  /**
+   * Returns where the senders' log differs from the copy with which the endpoint was opened, such
+   * as "in entry 1", or null unless enough senders have announced such a log.
+   */
+  public String copyDifference() {
+    return loop.network().admission().copyDifference();
   }
 
   /** Returns the port on which the endpoint listens. */

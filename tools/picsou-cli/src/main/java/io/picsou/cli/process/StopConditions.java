@@ -145,6 +145,9 @@ public final class StopConditions {
     pipeline
         .outages()
         .forEach((source, why) -> unfinished.add(source + " cannot read its log: " + why));
+    pipeline
+        .refusals()
+        .forEach((sender, why) -> unfinished.add(sender + " has no receivers: " + why));
     for (ConnectorProgress connector : pipeline.progress()) {
       long left = connector.records() - connector.confirmed();
       if (left > 0) {

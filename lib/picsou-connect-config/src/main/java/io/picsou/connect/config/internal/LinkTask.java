@@ -1,5 +1,7 @@
 package io.picsou.connect.config.internal;
 
+import java.util.function.LongFunction;
+
 /** A task at one end of a link. */
 public interface LinkTask {
   /**
@@ -10,4 +12,16 @@ public interface LinkTask {
 
   /** Tells a sender that its log reaches at least this entry, which may not be in its topic yet. */
   default void logReaches(long last) {}
+
+  /**
+   * Tells a receiver which log it has delivered before its start. Call this before the task starts.
+   *
+   * @param fingerprint returns the result of {@link CopyConnector#fingerprint} for an entry
+   */
+  default void continueCopy(LongFunction<String> fingerprint) {}
+
+  /** Returns why a sender's acknowledgments do not count, or null. Any thread may call this. */
+  default String logRefusal() {
+    return null;
+  }
 }

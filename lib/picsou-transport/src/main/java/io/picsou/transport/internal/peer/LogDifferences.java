@@ -114,6 +114,14 @@ public final class LogDifferences {
     return reason;
   }
 
+  /**
+   * Returns whether a sender's connection has ended with the reason of {@link #onRefused}. Only the
+   * text shows that, because other refusals have the same status code.
+   */
+  static boolean isRefusedLog(String reason) {
+    return reason.contains("The log of sender ");
+  }
+
   /** Runs are verified in any order, so an earlier difference can be found after a later one. */
   private boolean isFirst(Peer peer, long entry) {
     Finding known = findings.get(peer);

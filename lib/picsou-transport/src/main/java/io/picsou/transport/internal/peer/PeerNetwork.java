@@ -465,6 +465,23 @@ public final class PeerNetwork {
                     + " name or port");
   }
 
+  /**
+   * Returns a receiver's reason if so many have refused this sender's log that the others cannot
+   * form a QUACK, or else null. Any thread may call this.
+   */
+  public String logRefusal(long quackStake) {
+    Cluster receiving = identity.link().receiving();
+    long stake = receiving.totalStake();
+    for (RemotePeer remote : remotes.values()) {
+      String refusal = remote.logRefusal();
+      stake -= refusal == null ? 0 : receiving.stake(remote.peer().replica());
+      if (stake < quackStake) {
+        return refusal;
+      }
+    }
+    return null;
+  }
+
   /** Runs the timers for dialing, handshakes, waiting batches and the grace period. */
   public void run(long nowNanos) {
     admission.run(nowNanos, (session, batch) -> processOrDefer(session, batch, nowNanos));

@@ -50,6 +50,7 @@ public final class SenderAdmission {
   /** The adopted fingerprint with which the connected senders were last compared. */
   private LogFingerprint enforced = LogFingerprint.UNKNOWN;
 
+  private volatile String copyDifference;
   private volatile int sendersHeld;
   private volatile boolean isWaitTimed;
 
@@ -68,6 +69,19 @@ public final class SenderAdmission {
   /** Any thread may call this. */
   public LogFingerprint fingerprint() {
     return fingerprint;
+  }
+
+  /** See {@link FingerprintTally#continueCopy}. Call this before the driver starts. */
+  public void continueCopy(LogFingerprint copy) {
+    tally.continueCopy(copy);
+  }
+
+  /**
+   * Returns where the senders' log differs from the copy, once enough of them agree on that, and
+   * otherwise null. Any thread may call this.
+   */
+  public String copyDifference() {
+    return copyDifference;
   }
 
   /** Sets the fingerprint of this endpoint's log, and sends it to all receivers if it has grown. */
@@ -106,6 +120,10 @@ public final class SenderAdmission {
       announce(tally.adopted());
       return null;
     }
+    LogFingerprint other = tally.otherLogThanCopy();
+    if (other != null) {
+      copyDifference = tally.required().describeDifference(other);
+    }
     return refuse(peer, theirs);
   }
 
@@ -114,9 +132,9 @@ public final class SenderAdmission {
   }
 
   private Status refuse(Peer peer, LogFingerprint theirs) {
+    LogFingerprint own = tally.required();
     return Status.FAILED_PRECONDITION.withDescription(
-        differences.onRefused(
-            peer, fingerprint.differsWithin(theirs), fingerprint.describeDifference(theirs)));
+        differences.onRefused(peer, own.differsWithin(theirs), own.describeDifference(theirs)));
   }
 
   /** Keeps a sender's batch if its log is undecided. Returns whether it has kept the batch. */

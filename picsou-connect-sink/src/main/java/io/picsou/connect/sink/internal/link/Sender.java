@@ -42,6 +42,11 @@ public interface Sender extends AutoCloseable {
 
   void historyGone(long sequence, long... starts) throws InterruptedException;
 
+  /** Returns the reason if the receivers refuse the log, or else null. */
+  default String logRefusal() {
+    return null;
+  }
+
   Throwable failure();
 
   String status();
@@ -129,6 +134,11 @@ public interface Sender extends AutoCloseable {
       @Override
       public void historyGone(long sequence, long... starts) throws InterruptedException {
         endpoint.historyGone(sequence, starts);
+      }
+
+      @Override
+      public String logRefusal() {
+        return endpoint.logRefusal();
       }
 
       @Override

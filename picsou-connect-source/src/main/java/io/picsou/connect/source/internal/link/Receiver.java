@@ -15,7 +15,7 @@ public interface Receiver extends AutoCloseable {
   /** Opens a receiver. */
   @FunctionalInterface
   interface Opener {
-    Receiver open(LinkConfig config, long delivered);
+    Receiver open(LinkConfig config, long delivered, LogFingerprint copy);
   }
 
   Frame poll(Duration timeout) throws InterruptedException;
@@ -34,6 +34,11 @@ public interface Receiver extends AutoCloseable {
     return LogFingerprint.UNKNOWN;
   }
 
+  /** Returns where the senders' log differs from the copy, or null. */
+  default String copyDifference() {
+    return null;
+  }
+
   Throwable failure();
 
   String status();
@@ -47,9 +52,9 @@ public interface Receiver extends AutoCloseable {
   void close();
 
   /** Opens a real endpoint. */
-  static Receiver open(LinkConfig config, long delivered) {
+  static Receiver open(LinkConfig config, long delivered, LogFingerprint copy) {
     ReceiverEndpoint endpoint =
-        ReceiverEndpoint.open(config.link(), config.replica(), config.options(), delivered);
+        ReceiverEndpoint.open(config.link(), config.replica(), config.options(), delivered, copy);
     return new Receiver() {
       @Override
       public Frame poll(Duration timeout) throws InterruptedException {
@@ -79,6 +84,11 @@ public interface Receiver extends AutoCloseable {
       @Override
       public LogFingerprint fingerprint() {
         return endpoint.fingerprint();
+      }
+
+      @Override
+      public String copyDifference() {
+        return endpoint.copyDifference();
       }
 
       @Override

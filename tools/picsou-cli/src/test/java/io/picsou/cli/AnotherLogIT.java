@@ -1,0 +1,149 @@
+package io.picsou.cli;
+
+import static java.nio.file.StandardOpenOption.APPEND;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+import io.picsou.local.LocalPorts;
+import io.picsou.runner.ConnectorFile;
+import io.picsou.runner.Pipeline;
+import io.picsou.runner.PipelineOptions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Two logs have the same link ID and address. The receiver has a copy of the longer one, so its
+ * acknowledgments cover every entry of the other one, and no entry reaches its sink.
+ */
+@Tag("slow")
+class AnotherLogIT {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  private final int port = LocalPorts.next(1).get(0);
+
+  @TempDir private Path directory;
+
+  @BeforeEach
+  void copyBothLogs() throws IOException {
+    copy("short", 100);
+    copy("long", 300);
+  }
+
+  @Test
+  void aRestartedReceiverRefusesTheSenderAndFails() throws IOException {
+    append("short", 20);
+
+    try (Pipeline receiver = receiver("long");
+        Pipeline sender = sender("short")) {
+      assertIsRefused(sender);
+      await().atMost(TIMEOUT).until(() -> !receiver.failures().isEmpty());
+      assertThat(receiver.failures().get(0).cause()).hasMessageContaining("a copy of another log");
+    }
+    assertThat(directory.resolve("long.copy")).hasSameBinaryContentAs(directory.resolve("long"));
+  }
+
+  @Test
+  void aSenderThatWasIdleWhenItConnectedIsNotDrainedByTheOtherLog() throws IOException {
+    try (Pipeline receiver = receiver("long");
+        Pipeline sender = sender("short")) {
+      await().atMost(TIMEOUT).until(() -> receiver.drained() && sender.drained());
+      append("short", 20);
+
+      assertIsRefused(sender);
+    }
+  }
+
+  @Test
+  void aRefusedSenderContinuesWhenItsOwnReceiverReturns() throws IOException {
+    append("short", 20);
+    try (Pipeline sender = sender("short")) {
+      try (Pipeline unused = receiver("long")) {
+        assertIsRefused(sender);
+      }
+      assertThat(sender.drained()).isFalse();
+
+      try (Pipeline receiver = receiver("short")) {
+        await()
+            .atMost(TIMEOUT)
+            .until(() -> receiver.transferredEntries() == 20 && sender.drained());
+      }
+    }
+    assertThat(directory.resolve("short.copy")).hasSameBinaryContentAs(directory.resolve("short"));
+  }
+
+  private static void assertIsRefused(Pipeline sender) {
+    await().atMost(TIMEOUT).until(() -> !sender.refusals().isEmpty());
+    assertThat(sender.refusals().get("sender")).contains("differs in entry 1");
+    assertThat(sender.drained()).isFalse();
+  }
+
+  private void copy(String log, int lines) throws IOException {
+    Files.createFile(directory.resolve(log));
+    append(log, lines);
+    try (Pipeline unused = receiver(log);
+        Pipeline sender = sender(log)) {
+      await().atMost(TIMEOUT).until(() -> sender.transferredEntries() == lines && sender.drained());
+    }
+  }
+
+  private void append(String log, int lines) throws IOException {
+    Files.writeString(directory.resolve(log), (log + "\n").repeat(lines), APPEND);
+  }
+
+  private Pipeline sender(String log) {
+    return start(
+        log + ".sender",
+        connector("reader", "FileSource", file(log), Map.of("topic", "a", "rsm.id", "a")),
+        connector("sender", "PicsouSink", link(), Map.of("topics", "a")));
+  }
+
+  private Pipeline receiver(String log) {
+    return start(
+        log + ".receiver",
+        connector("receiver", "PicsouSource", link(), Map.of("topic", "b")),
+        connector("writer", "FileSink", file(log + ".copy"), Map.of("topics", "b")));
+  }
+
+  private Pipeline start(String offsets, ConnectorFile... connectors) {
+    PipelineOptions options =
+        new PipelineOptions(
+            directory.resolve(offsets),
+            Duration.ofMillis(50),
+            Integer.MAX_VALUE,
+            Integer.MAX_VALUE,
+            Duration.ofSeconds(20));
+    return Pipeline.start(List.of(connectors), options, failure -> {});
+  }
+
+  private Map<String, String> file(String name) {
+    return Map.of("file.path", directory.resolve(name).toString(), "file.format", "lines");
+  }
+
+  private Map<String, String> link() {
+    return Map.of(
+        "picsou.link.id", "link",
+        "picsou.replica.id", "0",
+        "picsou.sending.cluster", "a",
+        "picsou.sending.replicas", "0",
+        "picsou.receiving.cluster", "b",
+        "picsou.receiving.replicas", "0@127.0.0.1:" + port);
+  }
+
+  private static ConnectorFile connector(
+      String name, String type, Map<String, String> settings, Map<String, String> topic) {
+    Map<String, String> all = new HashMap<>(settings);
+    all.putAll(topic);
+    all.put("name", name);
+    all.put("connector.class", type);
+    return new ConnectorFile(name, all);
+  }
+}
