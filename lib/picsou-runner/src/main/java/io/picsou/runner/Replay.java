@@ -8,6 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkRecord;
@@ -26,6 +27,12 @@ import org.slf4j.LoggerFactory;
 final class Replay implements AutoCloseable {
   /** The only source of a topic. */
   interface Source {
+    /** Returns whether the task has neither tried to identify its log yet, nor failed. */
+    boolean isStarting();
+
+    /** Returns the fingerprint that the log had when the task started. */
+    Optional<String> fingerprint();
+
     /** Returns whether a second task can read the records again. */
     boolean isRepeatable();
 

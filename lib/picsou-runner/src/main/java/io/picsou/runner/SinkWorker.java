@@ -71,6 +71,12 @@ final class SinkWorker extends Worker {
     try {
       task.start(taskSettings);
       task.open(assignment);
+      if (task instanceof LinkTask link) {
+        subscriptions
+            .values()
+            .forEach(
+                each -> each.topic().logSource().ifPresent(source -> identifyLog(link, source)));
+      }
       lastCommit = System.nanoTime();
       serve();
       task.close(assignment);
@@ -78,6 +84,17 @@ final class SinkWorker extends Worker {
       subscriptions.values().forEach(Subscription::close);
       task.stop();
     }
+  }
+
+  /**
+   * A sender must not connect before it knows its log. Receivers of another log would acknowledge
+   * its entries, or append them to their copies.
+   */
+  private void identifyLog(LinkTask link, Replay.Source source) {
+    while (source.isStarting() && !stopping()) {
+      park(MIN_COMMIT_INTERVAL.toNanos());
+    }
+    source.fingerprint().ifPresent(link::identifyLog);
   }
 
   private void serve() throws InterruptedException {

@@ -47,6 +47,8 @@ final class SourceWorker extends Worker implements Replay.Source {
   private final AtomicLong polled = new AtomicLong();
   private final AtomicLong committed = new AtomicLong();
   private volatile boolean started;
+  private volatile boolean isStarting = true;
+  private volatile Optional<String> fingerprint = Optional.empty();
   private volatile boolean settled;
   private volatile boolean handingOver;
 
@@ -87,6 +89,7 @@ final class SourceWorker extends Worker implements Replay.Source {
     task.initialize(new Context());
     started = true;
     task.start(taskSettings);
+    identifyLog();
     while (!stopping()) {
       List<SourceRecord> records = poll();
       if (records != null && !records.isEmpty()) {
@@ -95,6 +98,27 @@ final class SourceWorker extends Worker implements Replay.Source {
         }
       }
     }
+  }
+
+  private void identifyLog() throws InterruptedException {
+    String own = null;
+    try {
+      own = task instanceof SourceHealth health ? health.fingerprint() : null;
+    } catch (RetriableException e) {
+      log.debug("{} cannot identify its log", name(), e); // The first poll reports the cause.
+    }
+    fingerprint = Optional.ofNullable(own);
+    isStarting = false;
+  }
+
+  @Override
+  public boolean isStarting() {
+    return isStarting && !failed();
+  }
+
+  @Override
+  public Optional<String> fingerprint() {
+    return fingerprint;
   }
 
   /**

@@ -286,6 +286,11 @@ final class Topic {
     source = onlySource;
   }
 
+  /** Returns the only source of a log, or nothing if the topic is no log. */
+  Optional<Replay.Source> logSource() {
+    return isLog() ? Optional.ofNullable(source) : Optional.empty();
+  }
+
   /**
    * Starts a replay of discarded records.
    *

@@ -18,6 +18,7 @@ import io.picsou.connect.sink.internal.topic.TopicLog;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.internal.AckQuorum;
 import io.picsou.core.strategy.Strategy;
+import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.internal.metrics.MetricRegistration;
 import io.picsou.transport.internal.metrics.PositionMetrics;
@@ -132,6 +133,11 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
   public String logRefusal() {
     Sender current = sender;
     return current == null ? null : current.logRefusal();
+  }
+
+  @Override
+  public void identifyLog(String fingerprint) {
+    continuity.identify(LogFingerprint.parse(fingerprint));
   }
 
   @Override
@@ -283,7 +289,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
     LOG.info("link {}: sending entries after sequence {}", link.link().id(), after);
     log.startAfter(after);
 
-    Sender opened = opener.open(link, quorum, after);
+    Sender opened = opener.open(link, quorum, after, continuity.fingerprint());
     boolean byzantineSenders = link.link().sending().thresholds().r() > 0;
     replay = new HistoryReplay(opened, log, consumer, head, byzantineSenders, nanoTime.getAsLong());
     linkMetrics = WorkerMetrics.register(SinkTaskContext.class, context, opened.metrics());
@@ -295,6 +301,12 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
 
   private void replay(Collection<SinkRecord> records) throws InterruptedException {
     for (SinkRecord record : records) {
+      Sender current = sender;
+      if (isEmbedded && current != null) {
+        // The source has not identified the log if it could not read it when it started.
+        continuity.identify(fingerprint(record));
+        current.identifyLog(continuity.fingerprint());
+      }
       if (!replay.accept(decoder.toFrame(record), record, nanoTime.getAsLong())) {
         break;
       }

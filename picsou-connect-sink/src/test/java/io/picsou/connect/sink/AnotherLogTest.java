@@ -52,7 +52,9 @@ class AnotherLogTest {
     sender = new FakeSender();
     worker.run(
         new PicsouSinkTask(
-            (link, quorum, after) -> sender.openedAt(after), () -> now, sharesConnector),
+            (link, quorum, after, fingerprint) -> sender.openedAt(after),
+            () -> now,
+            sharesConnector),
         settings);
   }
 

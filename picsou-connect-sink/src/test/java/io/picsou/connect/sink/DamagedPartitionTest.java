@@ -86,7 +86,7 @@ class DamagedPartitionTest {
       task =
           sends
               ? new PicsouSinkTask(
-                  (config, quorum, after) -> {
+                  (config, quorum, after, fingerprint) -> {
                     openedAfter = after;
                     return sender.openedAt(after);
                   },

@@ -64,7 +64,9 @@ class DroppedRecordsTest {
     Map<String, String> settings = new HashMap<>();
     if (sink == Sink.SENDER) {
       settings.putAll(PicsouSinkTaskTest.SETTINGS);
-      task = new PicsouSinkTask((link, quorum, after) -> sender.openedAt(after), () -> now);
+      task =
+          new PicsouSinkTask(
+              (link, quorum, after, fingerprint) -> sender.openedAt(after), () -> now);
     } else {
       settings.putAll(Map.of("topics", "log", "file.path", "unused"));
       task =

@@ -37,7 +37,7 @@ class PicsouSinkTaskTest {
   private final List<Long> openedAt = new ArrayList<>();
   private final PicsouSinkTask task =
       new PicsouSinkTask(
-          (link, quorum, after) -> {
+          (link, quorum, after, fingerprint) -> {
             openedAt.add(after);
             return sender.openedAt(after);
           },

@@ -202,7 +202,8 @@ class ZombieSourceTest {
   private void startSender(Map<String, String> more) {
     Map<String, String> settings = new HashMap<>(PicsouSinkTaskTest.SETTINGS);
     settings.putAll(more);
-    task = new PicsouSinkTask((link, quorum, after) -> sender.openedAt(after), () -> now);
+    task =
+        new PicsouSinkTask((link, quorum, after, fingerprint) -> sender.openedAt(after), () -> now);
     worker.run(task, settings);
   }
 

@@ -57,6 +57,13 @@ public final class FileSourceTask extends LogSourceTask {
     return new RetryingReader(() -> file);
   }
 
+  /** The first read verifies that the file is the one to which the offset belongs. */
+  @Override
+  public String fingerprint() throws InterruptedException {
+    readAhead();
+    return file.fingerprint().toString();
+  }
+
   @Override
   void onRead(Frame frame) {
     encoder.identifyLog(file.fingerprint());

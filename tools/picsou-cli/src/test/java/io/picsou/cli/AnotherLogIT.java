@@ -20,10 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * Two logs have the same link ID and address. The receiver has a copy of the longer one, so its
- * acknowledgments cover every entry of the other one, and no entry reaches its sink.
- */
+/** Two logs have the same link ID and address, and each meets the receiver of the other one. */
 @Tag("slow")
 class AnotherLogIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -45,6 +42,7 @@ class AnotherLogIT {
     try (Pipeline receiver = receiver("long");
         Pipeline sender = sender("short")) {
       assertIsRefused(sender);
+      assertThat(sender.transferredEntries()).isZero();
       await().atMost(TIMEOUT).until(() -> !receiver.failures().isEmpty());
       assertThat(receiver.failures().get(0).cause()).hasMessageContaining("a copy of another log");
     }
@@ -52,11 +50,23 @@ class AnotherLogIT {
   }
 
   @Test
-  void aSenderThatWasIdleWhenItConnectedIsNotDrainedByTheOtherLog() throws IOException {
+  void anIdleSenderDoesNotContinueTheShorterCopy() {
+    try (Pipeline unused = receiver("short");
+        Pipeline sender = sender("long")) {
+      assertIsRefused(sender);
+    }
+    assertThat(directory.resolve("short.copy")).hasSameBinaryContentAs(directory.resolve("short"));
+  }
+
+  @Test
+  void aSenderWhoseLogWasMissingAtItsStartIsNotDrainedByTheOtherLog() throws IOException {
+    append("short", 20);
+    Files.move(directory.resolve("short"), directory.resolve("moved"));
+
     try (Pipeline receiver = receiver("long");
         Pipeline sender = sender("short")) {
-      await().atMost(TIMEOUT).until(() -> receiver.drained() && sender.drained());
-      append("short", 20);
+      await().atMost(TIMEOUT).until(receiver::drained);
+      Files.move(directory.resolve("moved"), directory.resolve("short"));
 
       assertIsRefused(sender);
     }

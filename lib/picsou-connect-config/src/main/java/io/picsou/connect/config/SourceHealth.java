@@ -19,6 +19,14 @@ public interface SourceHealth {
     return false;
   }
 
+  /**
+   * Returns the fingerprint of the log as the text of a record header, or null if it has none. Only
+   * the polling thread may call this method, before its first {@code poll}.
+   */
+  default String fingerprint() throws InterruptedException {
+    return null;
+  }
+
   /** Whether a second task can read the log from its beginning while this one runs. */
   default boolean isRepeatable() {
     return true;

@@ -46,6 +46,10 @@ public final class FingerprintTally {
 
   private LogFingerprint copy = LogFingerprint.UNKNOWN;
   private LogFingerprint adopted = LogFingerprint.UNKNOWN;
+
+  /** The longest fingerprint of an admitted sender, which may have disconnected since. */
+  private LogFingerprint longest = LogFingerprint.UNKNOWN;
+
   private Timer timer = Timer.NOT_STARTED;
   private long deadlineNanos;
 
@@ -93,6 +97,15 @@ public final class FingerprintTally {
     return null;
   }
 
+  /**
+   * Returns how many entries the log has at least, as the senders' fingerprints show. That is all
+   * that a receiver learns from a sender that leaves while its messages wait.
+   */
+  public long announcedEntries() {
+    boolean counts = !votes() && longest.length() > 0 && longest.matches(required());
+    return counts ? LogFingerprint.entriesAt(longest.length() - 1) : 0;
+  }
+
   /** Returns the last fingerprint of a replica that was admitted. */
   public LogFingerprint announcedBy(Peer peer) {
     return announced.getOrDefault(peer, LogFingerprint.UNKNOWN);
@@ -121,6 +134,7 @@ public final class FingerprintTally {
     }
     if (peer.side() == Side.SENDING) {
       unidentified.clear(peer.replica());
+      longest = longest.matches(required) ? longest.merge(fingerprint) : fingerprint;
       if (timer == Timer.NOT_STARTED && !votes()) {
         startTimer(nowNanos);
       }
@@ -178,11 +192,13 @@ public final class FingerprintTally {
 
   /**
    * Returns whether the messages of a sender must wait for a decision about its log. They do not
-   * wait for senders without fingerprints, whose entries nothing identifies in any case.
+   * wait for senders without fingerprints, whose entries nothing identifies in any case. Nor do
+   * they wait if the copy confirms the whole fingerprint.
    */
   public boolean mustWait(int sender) {
     return !votes()
         && isUndecided(sender)
+        && fingerprintOf(sender).length() > copy.length()
         && (isTied() || (timer == Timer.RUNNING && unidentified.isEmpty()));
   }
 

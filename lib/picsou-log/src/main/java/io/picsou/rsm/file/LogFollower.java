@@ -122,7 +122,12 @@ final class LogFollower extends PollingReader {
     }
     if (frame != null) {
       fingerprints.advanceTo(frame.last(), file.channelIfFirst());
-    } else if (nanoTime.getAsLong() - revalidatedNanos >= REVALIDATION_INTERVAL.toNanos()) {
+      return;
+    }
+    if (offset.hasChecksum()) {
+      fingerprints.advanceTo(offset.sequence(), file.channelIfFirst());
+    }
+    if (nanoTime.getAsLong() - revalidatedNanos >= REVALIDATION_INTERVAL.toNanos()) {
       revalidatedNanos = nanoTime.getAsLong();
       file.revalidate(options.disk());
     }

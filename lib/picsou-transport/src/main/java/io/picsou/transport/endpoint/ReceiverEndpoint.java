@@ -2,6 +2,7 @@ package io.picsou.transport.endpoint;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Frame;
+import io.picsou.core.picsou.PicsouReceiver;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.ReceiverCounters;
 import io.picsou.core.protocol.ReceiverProtocol;
@@ -187,7 +188,9 @@ public class ReceiverEndpoint implements AutoCloseable {
     if (loop.network().hasPartialBatchFromSender()) {
       return "a batch of a sender has arrived only in part";
     }
-    long last = loop.reportedEntries().last();
+    long announced =
+        core instanceof PicsouReceiver ? loop.network().admission().announcedEntries() : 0;
+    long last = Math.max(announced, loop.reportedEntries().last());
     return last > delivered
         ? "the senders have entries up to %d, but delivery stands at %d".formatted(last, delivered)
         : null;

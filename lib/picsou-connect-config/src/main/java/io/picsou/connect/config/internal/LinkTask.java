@@ -14,6 +14,12 @@ public interface LinkTask {
   default void logReaches(long last) {}
 
   /**
+   * Gives a sender the fingerprint of its log before the first {@code put}, because an idle topic
+   * has no record to carry it.
+   */
+  default void identifyLog(String fingerprint) {}
+
+  /**
    * Tells a receiver which log it has delivered before its start. Call this before the task starts.
    *
    * @param fingerprint returns the result of {@link CopyConnector#fingerprint} for an entry

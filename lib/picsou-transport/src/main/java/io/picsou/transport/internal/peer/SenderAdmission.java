@@ -51,6 +51,7 @@ public final class SenderAdmission {
   private LogFingerprint enforced = LogFingerprint.UNKNOWN;
 
   private volatile String copyDifference;
+  private volatile long announcedEntries;
   private volatile int sendersHeld;
   private volatile boolean isWaitTimed;
 
@@ -199,7 +200,13 @@ public final class SenderAdmission {
           TimeUnit.NANOSECONDS.toMillis(timeoutNanos));
     }
     sendersHeld = held.size();
+    announcedEntries = tally.announcedEntries();
     isWaitTimed = !held.isEmpty() && tally.deadlineNanos() != Long.MAX_VALUE;
+  }
+
+  /** See {@link FingerprintTally#announcedEntries}. Any thread may call this. */
+  public long announcedEntries() {
+    return announcedEntries;
   }
 
   /** Returns the number of senders whose batches are held. Any thread may call this. */

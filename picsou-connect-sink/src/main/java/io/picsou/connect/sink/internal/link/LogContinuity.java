@@ -39,6 +39,13 @@ public final class LogContinuity {
     return known;
   }
 
+  /** Takes a fingerprint that comes without a new record, unless it contradicts the known one. */
+  public void identify(LogFingerprint fingerprint) {
+    if (known.matches(fingerprint)) {
+      known = known.merge(fingerprint);
+    }
+  }
+
   /**
    * Takes a record before the position at which the task started. If the log changes among those,
    * somebody has moved the position past the change, so the later log counts.

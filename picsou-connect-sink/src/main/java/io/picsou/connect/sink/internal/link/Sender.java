@@ -2,8 +2,10 @@ package io.picsou.connect.sink.internal.link;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.core.picsou.PicsouSender;
+import io.picsou.core.protocol.SenderProtocol;
 import io.picsou.core.protocol.internal.AckQuorum;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.transport.EndpointOptions;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.endpoint.SenderEndpoint;
 import io.picsou.transport.metrics.MetricGroup;
@@ -17,7 +19,7 @@ public interface Sender extends AutoCloseable {
   /** Opens a sender. */
   @FunctionalInterface
   interface Opener {
-    Sender open(LinkConfig config, AckQuorum quorum, long after);
+    Sender open(LinkConfig config, AckQuorum quorum, long after, LogFingerprint log);
   }
 
   boolean offer(Frame frame, Duration timeout) throws InterruptedException;
@@ -63,16 +65,14 @@ public interface Sender extends AutoCloseable {
   void close();
 
   /** Opens a real endpoint. */
-  static Sender open(LinkConfig config, AckQuorum quorum, long after) {
-    SenderEndpoint endpoint =
+  static Sender open(LinkConfig config, AckQuorum quorum, long after, LogFingerprint log) {
+    EndpointOptions options = config.options();
+    SenderProtocol core =
         quorum == AckQuorum.STANDARD
-            ? SenderEndpoint.open(config.link(), config.replica(), config.options(), after)
-            : SenderEndpoint.open(
-                config.link(),
-                config.replica(),
-                config.options(),
-                new PicsouSender(
-                    config.link(), config.replica(), config.options().link(), after, quorum));
+            ? options.strategy().sender(config.link(), config.replica(), options.link(), after)
+            : new PicsouSender(config.link(), config.replica(), options.link(), after, quorum);
+    SenderEndpoint endpoint =
+        SenderEndpoint.open(config.link(), config.replica(), options, core, log);
     Semaphore progress = new Semaphore(0);
     endpoint.onProgress(
         () -> {
