@@ -58,11 +58,15 @@ final class ConnectorReader {
     }
   }
 
-  /** A worker that is starting lists no connectors, so an empty list needs a confirmation. */
+  /**
+   * A worker that is starting omits connectors, so a list without Picsou's needs a confirmation.
+   */
   private RestResponse list() throws IOException, InterruptedException {
     Request list = Request.get("/connectors?expand=status&expand=info");
     RestResponse first = client.send(list);
-    if (!first.isSuccess() || !first.isEmpty()) {
+    if (!first.isSuccess()
+        || !first.isObject()
+        || first.connectors(first).values().stream().anyMatch(each -> kind(each) != null)) {
       return first;
     }
     RestResponse startup = client.send(ConnectClient.STARTUP_CHECK);

@@ -34,6 +34,7 @@ class StatusCommandTest {
   private String authorization;
   private boolean askedForOffsets;
   private boolean isStarting;
+  private Map<String, ?> listedWhileStarting = Map.of();
   private String connectorState = "RUNNING";
 
   @BeforeEach
@@ -55,7 +56,7 @@ class StatusCommandTest {
     askedForOffsets |= path.endsWith("/offsets");
     // A request for a single connector is answered only when the worker has started.
     isStarting &= name.isEmpty();
-    Object listed = isStarting ? Map.of() : connectors;
+    Object listed = isStarting ? listedWhileStarting : connectors;
     Object found =
         name.isEmpty() ? listed : Map.of("offsets", offsets.getOrDefault(name, List.of()));
     byte[] body = new ObjectMapper().writeValueAsString(found).getBytes(UTF_8);
@@ -245,6 +246,11 @@ class StatusCommandTest {
     connector("writer", "EtcdSink", List.of(task(0, "FAILED")));
     isStarting = true;
 
+    assertThat(status(1, address())).contains("A task of writer is failed");
+
+    connector("foreign", "MirrorSource", List.of());
+    listedWhileStarting = Map.of("foreign", connectors.get("foreign"));
+    isStarting = true;
     assertThat(status(1, address())).contains("A task of writer is failed");
   }
 
