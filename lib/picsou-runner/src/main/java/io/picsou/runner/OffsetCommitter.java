@@ -44,7 +44,7 @@ final class OffsetCommitter extends Worker {
       List<InFlightRecords.Released> runs = source.release();
       if (!runs.isEmpty()) {
         released.put(source, runs);
-        runs.forEach(run -> offsets.confirmed(source.name(), run));
+        offsets.confirmed(source.name(), runs);
       }
     }
     save();

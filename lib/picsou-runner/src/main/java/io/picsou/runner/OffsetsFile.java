@@ -123,7 +123,16 @@ final class OffsetsFile implements AutoCloseable {
   /**
    * Records the offsets of a connector's confirmed records. They are durable after {@link #save}.
    */
-  synchronized void confirmed(String connector, InFlightRecords.Released released) {
+  synchronized void confirmed(String connector, List<InFlightRecords.Released> runs) {
+    for (int i = 0; i < runs.size(); i++) {
+      // The offsets of thousands of rotated files would take too long to update for each run.
+      boolean keepsEarlier = i == runs.size() - 1 || runs.get(i).topic().rotationIndex().isEmpty();
+      confirmed(connector, runs.get(i), keepsEarlier);
+    }
+  }
+
+  private void confirmed(
+      String connector, InFlightRecords.Released released, boolean keepsEarlier) {
     topics.merge(released.topic().name(), released.end(), Math::max);
     Map<Map<String, ?>, Map<String, ?>> latest = new HashMap<>();
     Map<String, ?> previousPartition = null;
@@ -138,7 +147,7 @@ final class OffsetsFile implements AutoCloseable {
     }
     latest.forEach(
         (partition, offset) -> {
-          if (released.topic().isLog() && LogOffsets.identifiesLog(offset)) {
+          if (keepsEarlier && released.topic().isLog() && LogOffsets.identifiesLog(offset)) {
             List<ReplayIndex.Position> files =
                 released
                     .topic()

@@ -191,7 +191,7 @@ final class Replay implements AutoCloseable {
     }
   }
 
-  private Position findStart() {
+  private Position findStart() throws InterruptedException {
     Position known = index.before(tried);
     spanFirst = tried;
     spanEnd = Long.MAX_VALUE;
@@ -200,15 +200,23 @@ final class Replay implements AutoCloseable {
           ? known
           : LogOffsets.between(known, tried, index.after(tried));
     }
+    RotationIndex files = topic.rotationIndex().get();
+    RotationIndex.Span span = enterSpan(files);
+    if (span.verifier().isPresent()) {
+      files.restore(RotationScan.fileEnds(topic, source, span.start(), span.verifier().get()));
+      span = enterSpan(files);
+    }
+    return state == State.FROM_INDEX ? span.startNear(known) : span.start();
+  }
+
+  private RotationIndex.Span enterSpan(RotationIndex files) {
     RotationIndex.Span span =
-        topic
-            .rotationIndex()
-            .get()
+        files
             .spanAt(tried)
             .orElseThrow(() -> new ConnectException("no recorded offset identifies its file"));
     spanFirst = span.first();
     spanEnd = span.end();
-    return state == State.FROM_INDEX ? span.startNear(known) : span.start();
+    return span;
   }
 
   /** Returns the wanted records of a batch, up to those that the topic holds. */

@@ -33,8 +33,10 @@ final class RotationIndex {
    *
    * @param start where the task starts, at or before the offset that was asked for
    * @param end the topic offset after the range
+   * @param verifier if the range has files without an offset, the next recorded position, to which
+   *     they must lead
    */
-  record Span(Position start, long first, long end) {
+  record Span(Position start, long first, long end, Optional<Position> verifier) {
     /** Prefers a known position, which saves reading the file from its start. */
     Position startNear(Position known) {
       boolean isOfUse = known.next() > first && number(known, "position", 0) >= IDENTIFYING_BYTES;
@@ -78,9 +80,14 @@ final class RotationIndex {
     }
   }
 
+  /** Adds the result of a {@link RotationScan}. */
+  synchronized void restore(List<Position> fileEnds) {
+    fileEnds.forEach(end -> lastInFile.put(end.next(), end));
+  }
+
   /**
    * Discards the offsets of files that seem to be deleted, or that are too many. The oldest offset
-   * stays, because a replay can read on from it through files that have none.
+   * stays, because a scan from it can restore the others.
    */
   private void discardOldOffsets() {
     capacity = Math.min(MAX_FILES, countFiles() + SPARE_FILES);
@@ -123,7 +130,7 @@ final class RotationIndex {
                 .isPresent();
     long first = isWhole ? firstLine - 1 : firstLine;
     if (offset < first) {
-      return before.map(start -> new Span(start, start.next(), first));
+      return before.map(start -> new Span(start, start.next(), first, Optional.of(anchor)));
     }
     Map<String, Object> rewound = new HashMap<>(anchor.offset());
     rewound.put("position_seq", anchor.next());
@@ -132,7 +139,8 @@ final class RotationIndex {
         new Span(
             new Position(offset, anchor.partition(), rewound),
             Math.max(first, before.map(Position::next).orElse(0L)),
-            anchor.next()));
+            anchor.next(),
+            Optional.empty()));
   }
 
   /**
@@ -154,7 +162,13 @@ final class RotationIndex {
         .map(Position::next);
   }
 
-  private static boolean isInSameFile(Position one, Position other) {
+  static boolean isAtSameBytes(Position one, Position other) {
+    return one.next() == other.next()
+        && number(one, "position", 0) == number(other, "position", 0)
+        && number(one, "checksum", 0) == number(other, "checksum", 0);
+  }
+
+  static boolean isInSameFile(Position one, Position other) {
     return firstLine(one) == firstLine(other);
   }
 

@@ -8,6 +8,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.ToLongFunction;
@@ -56,7 +57,8 @@ final class Topic {
   private long next;
   private volatile long end;
   private volatile long logEnd;
-  private boolean closed;
+  private final AtomicLong scanned = new AtomicLong();
+  private volatile boolean closed;
   private volatile boolean full;
   private volatile long confirmed;
 
@@ -276,9 +278,19 @@ final class Topic {
   long activity() {
     long limit = end;
     return limit
+        + scanned.get()
         + subscriptions.stream()
             .mapToLong(each -> Math.min(each.position(), limit) + Math.min(each.confirmed(), limit))
             .sum();
+  }
+
+  /** Counts a {@link RotationScan} as activity, unless an earlier attempt has come as far. */
+  void onScanned(long offset) {
+    scanned.accumulateAndGet(offset, Math::max);
+  }
+
+  boolean isClosed() {
+    return closed;
   }
 
   /** Enables replays of discarded records. Call this before the first record is appended. */

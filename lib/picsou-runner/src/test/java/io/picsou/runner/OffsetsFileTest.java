@@ -47,7 +47,8 @@ class OffsetsFileTest {
   void savesTheLatestOffsetOfEachPartition() throws IOException {
     Map<String, String> other = Map.of("rsm", "B");
     try (OffsetsFile offsets = OffsetsFile.open(file)) {
-      offsets.confirmed("source", released(0, record(RSM, 1), record(other, 7), record(RSM, 2)));
+      offsets.confirmed(
+          "source", List.of(released(0, record(RSM, 1), record(other, 7), record(RSM, 2))));
       offsets.save();
     }
     assertThat(savedOffset(RSM)).containsExactly(Map.entry("seq", 2L));
@@ -63,13 +64,13 @@ class OffsetsFileTest {
   @Test
   void crashBeforeTheRenameLeavesTheOldState() throws IOException {
     try (OffsetsFile offsets = OffsetsFile.open(file)) {
-      offsets.confirmed("source", released(0, record(RSM, 1)));
+      offsets.confirmed("source", List.of(released(0, record(RSM, 1))));
       offsets.save();
     }
     Files.writeString(directory.resolve("offsets.next"), "{\"connectors\": {\"sou");
     assertThat(savedOffset(RSM)).containsEntry("seq", 1L);
     try (OffsetsFile offsets = OffsetsFile.open(file)) {
-      offsets.confirmed("source", released(1, record(RSM, 2)));
+      offsets.confirmed("source", List.of(released(1, record(RSM, 2))));
       offsets.save();
     }
     assertThat(savedOffset(RSM)).containsEntry("seq", 2L);
@@ -78,7 +79,7 @@ class OffsetsFileTest {
   @Test
   void rewritesTheFileOnOpenInCaseASyncHadFailed() throws IOException {
     try (OffsetsFile offsets = OffsetsFile.open(file)) {
-      offsets.confirmed("source", released(0, record(RSM, 1)));
+      offsets.confirmed("source", List.of(released(0, record(RSM, 1))));
       offsets.save();
     }
     Object before = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
@@ -90,7 +91,7 @@ class OffsetsFileTest {
   @Test
   void offsetsThatCannotBeSavedAreRefusedAndTheOldStateStays() throws IOException {
     try (OffsetsFile offsets = OffsetsFile.open(file)) {
-      offsets.confirmed("source", released(0, record(RSM, 1)));
+      offsets.confirmed("source", List.of(released(0, record(RSM, 1))));
       offsets.save();
     }
     Path blocked = Files.createDirectory(directory.resolve("offsets.next"));
@@ -104,7 +105,7 @@ class OffsetsFileTest {
   @Test
   void unsavedOffsetsAreNotPersisted() {
     try (OffsetsFile offsets = OffsetsFile.open(file)) {
-      offsets.confirmed("source", released(0, record(RSM, 1)));
+      offsets.confirmed("source", List.of(released(0, record(RSM, 1))));
     }
     assertThat(savedOffset(RSM)).isNull();
   }
@@ -142,7 +143,8 @@ class OffsetsFileTest {
       for (long last = 1000; last <= head; last += 1000) {
         SourceRecord record =
             new SourceRecord(RSM, Map.of("seq", last, "position", last), "t", null, "");
-        offsets.confirmed("source", new InFlightRecords.Released(topic, last - 1, List.of(record)));
+        offsets.confirmed(
+            "source", List.of(new InFlightRecords.Released(topic, last - 1, List.of(record))));
       }
       offsets.save();
     }

@@ -168,6 +168,28 @@ class RotatedReplayTest {
     copyAll();
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {1, 10, 30})
+  void aCopyStopsBeforeFilesWithoutOffsetsIfOneOfThemIsMissing(int missing) throws IOException {
+    int days = 2 * RotationIndex.SPARE_FILES;
+    writeDays(days);
+    copyAll();
+    Path aside = Files.createDirectory(directory.resolve("aside"));
+    for (int day = 0; day < days - 2; day++) {
+      Files.move(file(day), aside.resolve(file(day).getFileName()));
+    }
+    write(days, "late\n");
+    copyAll();
+    for (int day = 0; day < days - 2; day++) {
+      if (day != missing) {
+        Files.move(aside.resolve(file(day).getFileName()), file(day));
+      }
+    }
+    deleteCopy();
+
+    assertStops("entries are missing");
+  }
+
   @Test
   void aCopyStopsAtAFileThatWasEditedWithoutChangingItsSize() throws IOException {
     writeDays(1);
