@@ -31,6 +31,7 @@ class UntilIdleIT {
   private final List<Integer> ports = LocalPorts.next(3);
 
   @TempDir private Path directory;
+  private String senders = "0";
 
   @Test
   void aReceiverThatStartsBeforeTheOthersDoesNotEndWithAnEmptyCopy() throws IOException {
@@ -70,6 +71,27 @@ class UntilIdleIT {
     }
   }
 
+  @Test
+  void aSenderWithoutNewEntriesStaysWhileAnEmptyReceiverAwaitsTheOtherSender() throws IOException {
+    senders = "0,1";
+    Files.writeString(directory.resolve("a.txt"), "order\n".repeat(1_000));
+    ConnectorFile sink =
+        connector("quorum", FakeConnectors.Sink.class.getName(), Map.of("topics", "b0,b1"));
+    try (Pipeline first =
+        start(Integer.MAX_VALUE, reader(), sender(), receiver(0), receiver(1), sink)) {
+      await().atMost(TIMEOUT).until(() -> first.activity() > 0 && first.drained());
+    }
+
+    try (Pipeline unused =
+        Pipeline.start(
+            List.of(receiver(2), writer()),
+            PipelineOptions.of(directory.resolve("b.offsets")),
+            failure -> {})) {
+      run(0, reader(), sender(), "a.offsets");
+      assertThat(directory.resolve("b.txt")).hasSameBinaryContentAs(directory.resolve("a.txt"));
+    }
+  }
+
   private Pipeline start(long topicBytes, ConnectorFile... connectors) {
     PipelineOptions options =
         new PipelineOptions(
@@ -82,17 +104,22 @@ class UntilIdleIT {
   }
 
   private String runReceiver(int expectedExitCode) throws IOException {
+    return run(expectedExitCode, receiver(2), writer(), "b.offsets");
+  }
+
+  private String run(int expectedExitCode, ConnectorFile source, ConnectorFile sink, String offsets)
+      throws IOException {
     StringWriter err = new StringWriter();
     int exitCode =
         Picsou.commandLine()
             .setErr(new PrintWriter(err, true))
             .execute(
                 "run",
-                file(receiver(2)),
-                file(writer()),
+                file(source),
+                file(sink),
                 "--until-idle=3",
                 "--give-up=10",
-                "--offsets=" + directory.resolve("b.offsets"));
+                "--offsets=" + directory.resolve(offsets));
     assertThat(exitCode).as("%s", err).isEqualTo(expectedExitCode);
     return err.toString();
   }
@@ -134,7 +161,7 @@ class UntilIdleIT {
         Map.entry("picsou.link.id", "link"),
         Map.entry("picsou.replica.id", Integer.toString(replica)),
         Map.entry("picsou.sending.cluster", "a"),
-        Map.entry("picsou.sending.replicas", "0"),
+        Map.entry("picsou.sending.replicas", senders),
         Map.entry("picsou.receiving.cluster", "b"),
         Map.entry("picsou.receiving.replicas", receivers));
   }

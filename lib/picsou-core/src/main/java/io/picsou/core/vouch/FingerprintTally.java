@@ -192,13 +192,13 @@ public final class FingerprintTally {
 
   /**
    * Returns whether the messages of a sender must wait for a decision about its log. They do not
-   * wait for senders without fingerprints, whose entries nothing identifies in any case. Nor do
-   * they wait if the copy confirms the whole fingerprint.
+   * wait for senders without fingerprints, whose entries nothing identifies in any case. A copy
+   * that matches does not end the wait, because peers must learn the log of the entries that this
+   * receiver forwards.
    */
   public boolean mustWait(int sender) {
     return !votes()
         && isUndecided(sender)
-        && fingerprintOf(sender).length() > copy.length()
         && (isTied() || (timer == Timer.RUNNING && unidentified.isEmpty()));
   }
 

@@ -85,14 +85,15 @@ class FingerprintTallyTest {
   }
 
   @Test
-  void aCopySparesTheWaitOnlyForTheChecksumsThatItHas() {
+  void entriesWaitUntilPeersCanBeToldTheirLogAlthoughTheCopyMatches() {
     FingerprintTally tally = tally(Thresholds.crash(3));
-    tally.continueCopy(YOUNG);
-    tally.admit(Peer.sender(0), YOUNG, 0);
-    assertThat(tally.mustWait(0)).isFalse();
-
+    tally.continueCopy(LOG);
     tally.admit(Peer.sender(0), LOG, 0);
     assertThat(tally.mustWait(0)).isTrue();
+
+    tally.tick(TIMEOUT);
+    assertThat(tally.mustWait(0)).isFalse();
+    assertThat(tally.adopted()).isEqualTo(LOG);
   }
 
   @Test

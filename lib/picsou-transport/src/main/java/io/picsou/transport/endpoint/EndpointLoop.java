@@ -80,6 +80,9 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   /** Only a receiver of the PICSOU strategy fills this. */
   private final ReportedEntries reportedEntries;
 
+  /** Null unless this is a sender of the PICSOU strategy. */
+  private final AdmissionWait admissionWait;
+
   private final SlowTransfer slowTransfer = new SlowTransfer(System.nanoTime());
 
   /** After this time, the keep-alive closes the connection of a silent peer. */
@@ -96,6 +99,10 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     this.core = core;
     this.limiter = limiter(identity);
     this.paths = core instanceof MultipathSender sender ? pathMonitor(identity, sender) : null;
+    this.admissionWait =
+        core instanceof MultipathSender sender
+            ? new AdmissionWait(identity, sender.quacked())
+            : null;
     this.reportedEntries = new ReportedEntries(identity.link().sending());
     ConnectionOptions connection = identity.options().connection();
     this.silenceTimeoutNanos = connection.keepAlive().plus(connection.keepAliveTimeout()).toNanos();
@@ -258,9 +265,11 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
         reportedEntries.onData(envelope.peer().replica(), data.quacked());
       }
     } else if (envelope.message() instanceof Message.Acknowledge report
-        && report.activeSenders().length > 0
         && core instanceof MultipathSender) {
-      slowTransfer.onArriving(report.ack().highest(), nowNanos);
+      admissionWait.onAck(envelope.peer().replica(), report.ack().held());
+      if (report.activeSenders().length > 0) {
+        slowTransfer.onArriving(report.ack().highest(), nowNanos);
+      }
     }
     core.handle(envelope, nowNanos);
     transmit();
@@ -277,6 +286,9 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
 
   @Override
   public void greeted(Peer peer, boolean vouches) {
+    if (admissionWait != null) {
+      admissionWait.onConnected(peer.replica(), System.nanoTime());
+    }
     core.greeted(peer, vouches && this.vouches);
   }
 
@@ -286,6 +298,7 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
       reportedEntries.onDisconnected(peer.replica(), receiver.known());
     }
     if (core instanceof MultipathSender sender) {
+      admissionWait.onDisconnected(peer.replica());
       sender.onDisconnected(peer.replica(), nowNanos);
       transmit();
     }
@@ -341,6 +354,10 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
 
   boolean hasSlowTransfer() {
     return slowTransfer.isActive(System.nanoTime());
+  }
+
+  boolean awaitsAdmission() {
+    return admissionWait != null && admissionWait.isActive(System.nanoTime());
   }
 
   /** Returns whether a sender has stopped within a batch, and its connection may still time out. */

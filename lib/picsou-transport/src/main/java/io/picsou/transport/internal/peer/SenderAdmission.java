@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SenderAdmission {
   /** For how many connect timeouts a minority of senders waits for the others' fingerprints. */
-  private static final int MAJORITY_TIMEOUTS = 3;
+  public static final int MAJORITY_TIMEOUTS = 3;
 
   /** A shorter wait is normal, because senders never read their logs at the same moment. */
   private static final long WARN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
