@@ -48,6 +48,7 @@ final class RotationScan {
     } finally {
       task.stop();
     }
+    topic.onScanFinished();
     if (!RotationIndex.isAtSameBytes(last, to)) {
       throw incomplete();
     }

@@ -284,9 +284,14 @@ final class Topic {
             .sum();
   }
 
-  /** Counts a {@link RotationScan} as activity, unless an earlier attempt has come as far. */
+  /** Counts a {@link RotationScan} as activity, unless a failed attempt has come as far. */
   void onScanned(long offset) {
     scanned.accumulateAndGet(offset, Math::max);
+  }
+
+  /** Lets the next scan count as activity, even if it reads earlier files. */
+  void onScanFinished() {
+    scanned.set(0);
   }
 
   boolean isClosed() {
