@@ -14,7 +14,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.source.SourceTask;
 import org.junit.jupiter.api.Test;
 
-/** A scan must count as activity, and so keep {@code --give-up} off, only while it advances. */
+/** A scan counts as progress for {@code --give-up}, but only while it advances. */
 class RotationScanTest {
   private static final int LINES_PER_FILE = 10;
 
