@@ -33,7 +33,8 @@ x-b: &b
 
 x-kafka: &kafka
   image: ${KAFKA_IMAGE:-apache/kafka:4.4.0}
-  # Without a build, Compose stops here and names this file. Docker would otherwise create the missing mounts as root.
+  # The build puts the link's secret into this file. Without a build, Compose stops here and names it. Docker
+  # would otherwise create the missing mounts as root.
   env_file: build/run-make-build-first.env
   environment:
     KAFKA_HEAP_OPTS: -Xmx512m ${PICSOU_JAVA_OPTIONS:-}

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Puts what docker-compose.yml mounts into build/: the unpacked plugin archives, and the agent that shows JMX to Prometheus.
+# Puts what docker-compose.yml mounts into build/: the unpacked plugin archives, the agent that shows JMX to Prometheus, and the link's secret.
 set -euo pipefail
 unset CDPATH
 cd "$(dirname "$0")/.."
@@ -23,4 +23,15 @@ cp -r "$exporter" build/
 find "$plugins" build/jmx-exporter examples/{compose,connect,grafana,prometheus} \
   -user "$(id -u)" ! -type l ! -perm -044 -exec chmod go+rX {} + ||
   say "the containers of docker-compose.yml may be unable to read these files"
-echo "# docker-compose.yml takes this file as proof that the plugins are built." >build/run-make-build-first.env
+
+# docker-compose.yml also takes this file as proof that the plugins are built. An existing secret stays, because a running worker may have it.
+variables=build/run-make-build-first.env
+if ! grep -qs '^PICSOU_SECRET=' "$variables"; then
+  rm -f "$variables"
+  if secret=$(openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:prime256v1 -pkeyopt ec_param_enc:named_curve \
+    -nodes -subj /CN=picsou -days 36500 -keyout /dev/stdout 2>/dev/null | tr -d '\n'); then
+    (umask 077 && echo "PICSOU_SECRET=$secret" >"$variables")
+  else
+    say "docker-compose.yml needs a secret for its link; install openssl, and run 'make build' again"
+  fi
+fi

@@ -1,6 +1,8 @@
 # The Connect workers of side b, for Strimzi 1.0 or later. `make images` builds the image.
 #   kubectl create configmap picsou-metrics --from-file=examples/prometheus/jmx-exporter.yml
+#   kubectl create secret generic picsou-link --from-file=secret=link.pem
 #   kubectl apply -f connect-a.yaml -f connect-b.yaml
+# link.pem is the secret of docs/guides/security.md, which connectors get as picsou.secret=${env:PICSOU_SECRET}.
 # Then run `picsou connect start`, as docs/connect-clusters.md describes. If you annotate this resource with
 # strimzi.io/use-connector-resources, follow docs/guides/declared-connectors.md.
 apiVersion: kafka.strimzi.io/v1
@@ -16,6 +18,8 @@ spec:
   offsetStorageTopic: worker-b-offset
   statusStorageTopic: worker-b-status
   config:
+    config.providers: env
+    config.providers.env.class: org.apache.kafka.common.config.provider.EnvVarConfigProvider
     offset.flush.interval.ms: 5000
     scheduled.rebalance.max.delay.ms: 0
     metadata.max.age.ms: 5000
@@ -31,6 +35,14 @@ spec:
       max.partition.fetch.bytes, max.poll.records, max.request.size, partition.assignment.strategy,
       receive.buffer.bytes, request.timeout.ms, retries, send.buffer.bytes, session.timeout.ms,
       socket.connection.setup.timeout.ms
+  template:
+    connectContainer:
+      env:
+        - name: PICSOU_SECRET
+          valueFrom:
+            secretKeyRef:
+              name: picsou-link
+              key: secret
   # By default, Strimzi gives 75% of the limit to the heap, which leaves too little native memory. See docs/guides/sizing.md.
   jvmOptions:
     "-Xmx": 1g
@@ -62,8 +74,8 @@ spec:
       strimzi.io/name: worker-b-connect
   policyTypes: [Ingress]
   ingress:
-    # Receivers, for the other side's senders and for each other. Without TLS, whoever reaches them can write to etcd.
-    # If the other side is in another Kubernetes cluster, add an ipBlock with its addresses, and use TLS.
+    # Receivers, for the other side's senders and for each other.
+    # If the other side is in another Kubernetes cluster, add an ipBlock with its addresses.
     - from:
         - podSelector:
             matchExpressions:

@@ -2,6 +2,8 @@ package io.picsou.it.connectors;
 
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.netty.pkitesting.CertificateBuilder;
+import io.netty.pkitesting.X509Bundle;
 import io.picsou.it.fixtures.TestFiles;
 import io.picsou.testcontainers.ConnectRest;
 import java.io.IOException;
@@ -9,6 +11,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -30,7 +33,22 @@ final class ExampleConnectors {
    * @param addresses maps addresses in the examples to the addresses that this test uses
    */
   static ExampleConnectors wholeSides(Map<String, String> addresses) {
-    return new ExampleConnectors(TestFiles.examples().resolve("connect"), addresses);
+    Map<String, String> replacements = new HashMap<>(addresses);
+    replacements.put("${env:PICSOU_SECRET}", newSecret());
+    return new ExampleConnectors(TestFiles.examples().resolve("connect"), replacements);
+  }
+
+  private static String newSecret() {
+    try {
+      X509Bundle own =
+          new CertificateBuilder()
+              .subject("CN=picsou")
+              .setIsCertificateAuthority(true)
+              .buildSelfSigned();
+      return (own.getPrivateKeyPEM() + own.getCertificatePEM()).replaceAll("\\R", "");
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
   }
 
   /** The older layout with one connector per replica, which every release must still accept. */

@@ -41,7 +41,12 @@ class UnpackPluginsIT {
 
     assertThat(process.waitFor()).as(output).isZero();
     assertThat(output).contains("may be unable to read");
-    assertThat(checkout.resolve("build/run-make-build-first.env")).exists();
+    assertThat(checkout.resolve("build/run-make-build-first.env"))
+        .content()
+        .matches("PICSOU_SECRET=.*BEGIN PRIVATE KEY.*\n")
+        .contains("BEGIN CERTIFICATE");
+    assertThat(Files.getPosixFilePermissions(checkout.resolve("build/run-make-build-first.env")))
+        .isEqualTo(PosixFilePermissions.fromString("rw-------"));
   }
 
   private Path newFile(String name) throws IOException {

@@ -41,7 +41,7 @@ class ConnectionIT {
         SenderEndpoint otherLink = SenderEndpoint.open(other, 0, options, 0);
         SenderEndpoint sender = SenderEndpoint.open(link, 1, options, 0)) {
       awaitStatus(
-          otherLink, "refused: picsou.link.id differs: l at receiver 0, m at sender 0; give both");
+          otherLink, "refused: picsou.link.id differs: sender 0 has m, and the replica at this");
       awaitStatus(sender, ": connected");
       assertThat(otherLink.failure()).isNull();
       await().until(() -> receiver.network().refusals() > 0);

@@ -33,6 +33,7 @@ class LinkConfigTest {
           Map.of(
               "picsou.link.id", "a-to-b",
               "picsou.replica.id", "1",
+              "picsou.security.protocol", "PLAINTEXT",
               "picsou.sending.cluster", "a",
               "picsou.sending.replicas", "0,1,2*5,3",
               "picsou.receiving.cluster", "b",
@@ -55,8 +56,27 @@ class LinkConfigTest {
             new Replica(2, "[::1]:7072", 1));
   }
 
-  @Test
-  void withoutThresholdsOnlyCrashesAreExpected() {
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {"0|0|0", "0,1|0|1", "0,1,2|1|1", "0,1,2,3|1|2", "0,1,2,3,4|2|2", "0,1,2*5,3|3|4"})
+  void byDefaultAMajorityOfTheSendersMustAgree(String senders, long u, long r) {
+    settings.remove("picsou.replica.id");
+    settings.put("picsou.sending.replicas", senders);
+    for (Side side : Side.values()) {
+      assertThat(read(side).link().sending().thresholds()).isEqualTo(new Thresholds(u, r));
+      assertThat(read(side).link().receiving().thresholds()).isEqualTo(Thresholds.crash(4));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "picsou.sending.r, 0",
+    "picsou.strategy, ata",
+    "picsou.link.id, a-to-b-20260131-235959-3fa2c1-r812"
+  })
+  void someSendersDoNotVote(String key, String value) {
+    settings.put(key, value);
     assertThat(read(Side.SENDING).link().sending().thresholds()).isEqualTo(Thresholds.crash(8));
   }
 
@@ -76,6 +96,8 @@ class LinkConfigTest {
 
   @Test
   void defaultsAreThoseOfTheEndpoint() {
+    settings.remove("picsou.security.protocol");
+    settings.put("picsou.receiving.replicas", "0@localhost:7070");
     assertThat(read(Side.SENDING).options()).isEqualTo(EndpointOptions.defaults());
   }
 
@@ -145,8 +167,11 @@ class LinkConfigTest {
       keys.add(Base64.getEncoder().encodeToString(key));
     }
     settings.put("picsou.sending.epoch", "3");
-    settings.put("picsou.sending.r", "2");
     settings.put("picsou.sending.keys", String.join(",", keys));
+    assertThat(read(Side.RECEIVING).options().signers().get(0).needed())
+        .as("the default vote needs no further signatures")
+        .isEqualTo(4);
+    settings.put("picsou.sending.r", "2");
     settings.put("picsou.sending.keys.earlier", "2:4:" + keys.get(0) + "*3:" + keys.get(1));
     List<SigningCluster> signers = read(Side.RECEIVING).options().signers();
     assertThat(signers).extracting(SigningCluster::epoch).containsExactly(3L, 2L);
@@ -179,9 +204,9 @@ class LinkConfigTest {
         "picsou.receiving.replicas | 0@a:99999 | picsou.receiving.replicas | write host:port",
         "picsou.receiving.replicas | 0@a:0 | picsou.receiving.replicas | 1 and 65535",
         "picsou.receiving.replicas | 0@a:1,1@a:1 | picsou.receiving.replicas | share address a:1",
-        "picsou.sending.u | 8 | picsou.sending.u | of u+r+1=9",
+        "picsou.sending.u | 4 | picsou.sending.u | of u+r+1=9",
         "picsou.receiving.u | 2 | picsou.receiving.u | 2u+r+1=5",
-        "picsou.sending.r | 4 | picsou.sending.r | of u+r+1=9",
+        "picsou.sending.r | 8 | picsou.sending.r | of u+r+1=9",
         "picsou.receiving.r | 4 | picsou.receiving.r | Byzantine replicas count as failures",
         "picsou.receiving.cluster | a | picsou.receiving.cluster | must differ",
         "picsou.receiving.places | w0:9-8 | picsou.receiving.places | range of 1 to 100 ports",

@@ -45,6 +45,21 @@ public final class TestCertificates {
     this.authorities = write("ca.pem", authority.getCertificatePEM());
   }
 
+  /** Creates a value for {@code picsou.secret}, on one line. */
+  public static String secret() {
+    return secret(new CertificateBuilder());
+  }
+
+  static String secret(CertificateBuilder builder) {
+    try {
+      X509Bundle bundle =
+          builder.subject("CN=picsou").setIsCertificateAuthority(true).buildSelfSigned();
+      return (bundle.getPrivateKeyPEM() + bundle.getCertificatePEM()).replaceAll("\\R", "");
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
   /** Issues a certificate for a replica, valid for a day. */
   public TlsFiles of(String cluster, int replica) throws Exception {
     return issue(PeerCertificate.name(cluster, replica), now.plus(DAY));

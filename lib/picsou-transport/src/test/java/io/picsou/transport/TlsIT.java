@@ -135,7 +135,7 @@ class TlsIT {
 
   @Test
   void rejectsAPlaintextSender() throws Exception {
-    assertRejected(Loopback.options(), "not reachable: .*picsou.tls");
+    assertRejected(Loopback.options(), "not reachable: .*receiver uses TLS.*picsou.tls");
   }
 
   @Test

@@ -25,6 +25,7 @@ class PicsouSinkTaskTest {
           "picsou.link.id", "a-b",
           "picsou.sending.cluster", "a",
           "picsou.sending.replicas", "0,1,2",
+          "picsou.sending.r", "0",
           "picsou.receiving.cluster", "b",
           "picsou.receiving.replicas", "0@localhost:7100,1@localhost:7101,2@localhost:7102",
           "picsou.replica.id", "0",

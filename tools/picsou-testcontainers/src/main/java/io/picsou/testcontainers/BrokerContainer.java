@@ -39,6 +39,7 @@ public final class BrokerContainer extends GenericContainer<BrokerContainer> {
     super(image);
     withNetwork(network);
     withNetworkAliases("kafka");
+    withCreateContainerCmdModifier(LoopbackPorts::apply);
     withEnv("KAFKA_HEAP_OPTS", "-Xmx512m");
     Examples.copyServerFile("broker.sh", this);
     Examples.copyServerFile("broker.properties", this);

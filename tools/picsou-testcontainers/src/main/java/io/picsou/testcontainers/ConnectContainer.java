@@ -10,7 +10,8 @@ import org.testcontainers.utility.MountableFile;
 
 /**
  * A distributed Kafka Connect worker with plugins, and by default the only member of its group. It
- * needs a {@link BrokerContainer} in the same network.
+ * needs a {@link BrokerContainer} in the same network. All workers of a JVM share a secret, so a
+ * link between them takes <code>picsou.secret=${env:PICSOU_SECRET}</code>.
  */
 public final class ConnectContainer extends RestartableContainer<ConnectContainer> {
   /** The default image for workers and brokers. */
@@ -40,6 +41,7 @@ public final class ConnectContainer extends RestartableContainer<ConnectContaine
     withNetwork(network);
     withNetworkAliases(host);
     withEnv("KAFKA_HEAP_OPTS", WORKER_OPTIONS);
+    withEnv(LinkSecret.VARIABLE, LinkSecret.get());
     Examples.copyServerFile("worker.sh", this);
     Examples.copyServerFile("worker.properties", this);
     plugins.forEach(this::addPlugin);

@@ -62,6 +62,8 @@ public final class FileLink implements Startable {
     withSetting("orders-sender", "picsou.receiving.places", receivers);
     withSetting("orders-receiver", "picsou.receiving.places", receivers);
     withSetting("orders-receiver", "picsou.listen", "0.0.0.0" + RECEIVER_PORTS);
+    withSetting("orders-sender", "picsou.secret", LinkSecret.REFERENCE);
+    withSetting("orders-receiver", "picsou.secret", LinkSecret.REFERENCE);
   }
 
   /**

@@ -40,6 +40,7 @@ public final class PicsouContainer extends RestartableContainer<PicsouContainer>
     super(image);
     withNetwork(network);
     withNetworkAliases(name);
+    withEnv(LinkSecret.VARIABLE, LinkSecret.get());
     withCopyToContainer(new ArchiveContent(archive), HOME);
     // Commands write rescue files to the working directory, and any user may write to this one.
     withWorkingDirectory("/tmp");

@@ -23,6 +23,7 @@ public class RestartableContainer<S extends RestartableContainer<S>> extends Gen
   /** Describes a container; {@link #start} starts it. */
   public RestartableContainer(String image) {
     super(image);
+    withCreateContainerCmdModifier(LoopbackPorts::apply);
   }
 
   /** Kills the container with SIGKILL, and returns when it has exited. */

@@ -2,6 +2,7 @@ package io.picsou.transport.settings;
 
 import io.netty.util.NetUtil;
 import java.net.IDN;
+import java.net.InetAddress;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
@@ -97,6 +98,15 @@ public record HostPort(String host, int port) {
 
   private static IllegalArgumentException malformed(String address, String reason) {
     return new IllegalArgumentException("'" + address + "' " + reason + "; write host:port");
+  }
+
+  /**
+   * Returns whether the host is {@code localhost} or a loopback address. Other names are not
+   * resolved, because their addresses can change.
+   */
+  public boolean isLoopback() {
+    InetAddress literal = NetUtil.createInetAddressFromIpAddressString(host);
+    return literal == null ? host.equals("localhost") : literal.isLoopbackAddress();
   }
 
   /** Returns the address in the form that {@link #parse} reads. */

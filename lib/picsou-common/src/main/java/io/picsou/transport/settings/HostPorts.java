@@ -45,6 +45,11 @@ public record HostPorts(String host, int first, int last) {
     return IntStream.rangeClosed(first, last).mapToObj(port -> new HostPort(host, port)).toList();
   }
 
+  /** Returns whether the host is a {@linkplain HostPort#isLoopback loopback address}. */
+  public boolean isLoopback() {
+    return new HostPort(host, first).isLoopback();
+  }
+
   /** Returns the form that {@link #parse} reads. */
   @Override
   public String toString() {

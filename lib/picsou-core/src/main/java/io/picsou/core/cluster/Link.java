@@ -16,6 +16,11 @@ public record Link(String id, Cluster sending, Cluster receiving) {
       throw new IllegalArgumentException(
           "link " + id + ": sending and receiving cluster are both named " + sending.id());
     }
+    if (receiving.thresholds().r() > receiving.thresholds().u()) {
+      throw new IllegalArgumentException(
+          "cluster %s: r=%d is above u=%d: Byzantine receivers count as failures too"
+              .formatted(receiving.id(), receiving.thresholds().r(), receiving.thresholds().u()));
+    }
     if (!receiving.hasQuorumStake()) {
       throw Cluster.tooLittleStake(receiving.id(), receiving.totalStake(), receiving.thresholds());
     }

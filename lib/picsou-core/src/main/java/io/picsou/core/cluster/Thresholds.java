@@ -5,16 +5,13 @@ package io.picsou.core.cluster;
  * section 2).
  *
  * @param u the most stake that may fail in any way while the cluster stays live
- * @param r how much of that stake may be Byzantine while the cluster stays safe
+ * @param r the most stake that may be Byzantine while the cluster stays safe. It may exceed u: two
+ *     senders with u = 0 and r = 1 stop where their logs differ
  */
 public record Thresholds(long u, long r) {
   public Thresholds {
     if (u < 0 || r < 0) {
       throw new IllegalArgumentException("u=" + u + ", r=" + r + ": neither may be negative");
-    }
-    if (r > u) {
-      throw new IllegalArgumentException(
-          "r=" + r + " is above u=" + u + ": Byzantine replicas count as failures too");
     }
   }
 

@@ -4,6 +4,7 @@ import io.grpc.Server;
 import io.grpc.Status;
 import io.netty.handler.ssl.SslContext;
 import io.picsou.core.cluster.Link;
+import io.picsou.core.cluster.Thresholds;
 import io.picsou.core.picsou.PicsouReceiver;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Evidence;
@@ -188,13 +189,14 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     TlsFiles tls = network.identity().options().tls();
     Link link = network.identity().link();
     // Senders that are too few for Byzantine consensus vote against mistakes, not against attacks.
+    Thresholds senders = link.sending().thresholds();
     boolean expectsAttacks =
         link.receiving().thresholds().r() > 0
-            || (link.sending().thresholds().r() > 0 && link.sending().hasQuorumStake());
-    if (tls == null && expectsAttacks) {
+            || (senders.r() > 0 && senders.r() <= senders.u() && link.sending().hasQuorumStake());
+    if (expectsAttacks && (tls == null || tls.stores().isSecret())) {
       LOG.warn(
-          "link {} is configured to tolerate Byzantine replicas, but has no TLS, so one replica can"
-              + " impersonate all others. Set picsou.ssl.* or picsou.tls.*",
+          "link {} is configured to tolerate Byzantine replicas, but they have no certificates of"
+              + " their own, so one can impersonate all others. Set picsou.ssl.* or picsou.tls.*",
           link.id());
     }
     if (tls == null) {

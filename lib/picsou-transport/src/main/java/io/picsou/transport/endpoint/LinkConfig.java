@@ -12,34 +12,33 @@ import io.picsou.transport.ConnectionOptions;
 import io.picsou.transport.EndpointOptions;
 import io.picsou.transport.TlsFiles;
 import io.picsou.transport.internal.config.LinkKeys;
+import io.picsou.transport.internal.config.PlaintextRule;
 import io.picsou.transport.internal.config.ReplicaList;
 import io.picsou.transport.internal.config.SigningKeys;
+import io.picsou.transport.internal.config.TlsSettings;
 import io.picsou.transport.internal.grpc.BandwidthLimiter;
 import io.picsou.transport.internal.handshake.PeerCertificate;
 import io.picsou.transport.internal.handshake.TlsContexts;
-import io.picsou.transport.internal.tls.StoreSettings;
+import io.picsou.transport.internal.settings.GeneratedLinkId;
 import io.picsou.transport.settings.HostPorts;
 import io.picsou.transport.settings.SettingList;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The settings of a link, which are part of the configuration of the connectors at both ends. An
  * invalid setting causes a {@link ConfigException} that names it. Immutable.
  */
 public class LinkConfig {
-  private static final Logger LOG = LoggerFactory.getLogger(LinkConfig.class);
-  private static final String KEY_PASSWORD = "picsou.ssl.key.password";
-
   private final AbstractConfig config;
   private final Link link;
   private final EndpointOptions options;
@@ -58,6 +57,7 @@ public class LinkConfig {
     this.wholeSide = config.getInt(LinkKeys.REPLICA_ID) == null;
     this.replica = wholeSide ? 0 : readReplica(side);
     this.options = readOptions(side);
+    checkSecurityProtocol(side);
   }
 
   /** Adds the settings of a link to a definition. */
@@ -129,17 +129,20 @@ public class LinkConfig {
   }
 
   /**
-   * By default, r is 0 and u is the largest value for which 2u + r + 1 does not exceed the total
-   * stake. Senders need less stake than that, so their u is at least r.
+   * By default, u is the largest value for which 2u + r + 1 does not exceed the total stake.
+   * Senders need only u + r + 1, so their u is at least r if their stake allows it. Three senders
+   * with r = 1 thus have u = 1, and two have u = 0.
    */
   private Thresholds readThresholds(Side side, List<Replica> replicas) {
     long total = replicas.stream().mapToLong(Replica::stake).reduce(0, Math::addExact);
     Long u = config.getLong(LinkKeys.u(side));
     Long r = config.getLong(LinkKeys.r(side));
-    long byzantine = r == null ? 0 : r;
-    long least = side == Side.SENDING ? byzantine : 0;
-    long faulty = u == null ? Math.max(least, (total - 1 - byzantine) / 2) : u;
-    if (byzantine > faulty) {
+    long majorityVote = side == Side.SENDING && votesByDefault() ? total / 2 : 0;
+    long byzantine = r == null ? majorityVote : r;
+    long spare = Math.max(0, total - 1 - byzantine);
+    long least = side == Side.SENDING ? Math.min(byzantine, spare) : 0;
+    long faulty = u == null ? Math.max(least, spare / 2) : u;
+    if (side == Side.RECEIVING && byzantine > faulty) {
       throw new ConfigException(
           LinkKeys.r(side),
           byzantine,
@@ -150,6 +153,20 @@ public class LinkConfig {
               + ": Byzantine replicas count as failures too");
     }
     return new Thresholds(faulty, byzantine);
+  }
+
+  /**
+   * Each sender sends only its own stripes, so senders whose logs differ would write a mixture of
+   * them unless they vote. The baselines cannot vote, and the senders of a pair read the members of
+   * one etcd cluster, which Raft keeps identical.
+   */
+  private boolean votesByDefault() {
+    return readStrategy() == Strategy.PICSOU
+        && GeneratedLinkId.parse(config.getString(LinkKeys.LINK_ID)).isEmpty();
+  }
+
+  private Strategy readStrategy() {
+    return Strategy.valueOf(config.getString(LinkKeys.STRATEGY).toUpperCase(Locale.ROOT));
   }
 
   private int readReplica(Side side) {
@@ -165,17 +182,25 @@ public class LinkConfig {
   }
 
   private EndpointOptions readOptions(Side side) {
+    TlsFiles tls = readTls(side);
     return new EndpointOptions(
         readLinkOptions(),
-        Strategy.valueOf(config.getString(LinkKeys.STRATEGY).toUpperCase(Locale.ROOT)),
+        readStrategy(),
         readBatching(),
-        readConnection(),
+        readConnection(tls),
         readListen(side),
-        readTls(side),
-        SigningKeys.parse(
-            link.sending(), items(LinkKeys.SENDING_KEYS), items(LinkKeys.EARLIER_KEYS)),
+        tls,
+        SigningKeys.parse(signers(), items(LinkKeys.SENDING_KEYS), items(LinkKeys.EARLIER_KEYS)),
         readPlaces(LinkKeys.PLACES),
         readPlaces(LinkKeys.LOCAL_PLACES));
+  }
+
+  /** The default vote does not raise the number of signatures that a commit proof needs. */
+  private Cluster signers() {
+    Cluster senders = link.sending();
+    Long r = config.getLong(LinkKeys.r(Side.SENDING));
+    Thresholds declared = new Thresholds(senders.thresholds().u(), r == null ? 0 : r);
+    return new Cluster(senders.id(), senders.epoch(), senders.replicas(), declared);
   }
 
   private List<HostPorts> readPlaces(String key) {
@@ -213,54 +238,51 @@ public class LinkConfig {
     return SettingList.items(key, config.getList(key));
   }
 
-  /**
-   * Returns null if TLS is not configured. Unlike Kafka, a link never falls back to the JVM's trust
-   * store, because every trusted CA can certify replicas.
-   */
+  /** Returns null if TLS is not configured. */
   private TlsFiles readTls(Side side) {
-    StoreSettings stores = StoreSettings.of(LinkKeys.PREFIX, config);
-    TlsFiles files =
-        new TlsFiles(
-            path(LinkKeys.TLS_CERT), path(LinkKeys.TLS_KEY), path(LinkKeys.TLS_CA), stores);
-    List<String> keys = List.of(LinkKeys.TLS_CERT, LinkKeys.TLS_KEY, LinkKeys.TLS_CA);
-    List<String> missing = keys.stream().filter(key -> path(key) == null).toList();
-    if (stores.equals(StoreSettings.NONE)) {
-      if (missing.size() == keys.size()) {
-        if (config.getPassword(KEY_PASSWORD) != null
-            && !config.getPassword(KEY_PASSWORD).value().isEmpty()) {
-          LOG.warn(
-              "link {} is not encrypted: {} is set, but there is no key store",
-              link.id(),
-              KEY_PASSWORD);
-        }
-        return null;
-      }
-      if (!missing.isEmpty()) {
-        throw new ConfigException(missing.get(0), "", "set all of " + keys + " or none");
-      }
-    } else if (stores.keyStore() == null && (files.certificate() == null || files.key() == null)) {
-      throw new ConfigException(
-          "picsou.ssl.keystore.location",
-          "",
-          "a link with TLS needs its own certificate; set this, or picsou.ssl.keystore.key, or"
-              + " picsou.tls.cert and picsou.tls.key");
-    } else if (stores.trustStore() == null && files.authorities() == null) {
-      throw new ConfigException(
-          "picsou.ssl.truststore.location",
-          "",
-          "a link with TLS needs CA certificates; set this, picsou.ssl.truststore.certificates or"
-              + " picsou.tls.ca");
+    TlsFiles files = TlsSettings.read(config);
+    if (files != null) {
+      Cluster own = side.of(link);
+      own.replicas().stream()
+          .filter(each -> wholeSide || each.id() == replica)
+          .forEach(each -> new TlsContexts(files).check(PeerCertificate.name(own.id(), each.id())));
     }
-    Cluster own = side.of(link);
-    own.replicas().stream()
-        .filter(each -> wholeSide || each.id() == replica)
-        .forEach(each -> new TlsContexts(files).check(PeerCertificate.name(own.id(), each.id())));
     return files;
   }
 
-  private Path path(String key) {
-    String path = config.getString(key);
-    return path.isEmpty() ? null : Path.of(path);
+  private void checkSecurityProtocol(Side side) {
+    String protocol = config.getString(LinkKeys.SECURITY_PROTOCOL);
+    if (options.tls() == null) {
+      Optional<String> refusal = PlaintextRule.refusal(protocol, addresses(side));
+      if (refusal.isPresent()) {
+        throw new ConfigException(refusal.get());
+      }
+    } else if (LinkKeys.PLAINTEXT.equalsIgnoreCase(protocol)) {
+      throw new ConfigException(
+          LinkKeys.SECURITY_PROTOCOL,
+          protocol,
+          "a secret or a certificate is set too; remove one of them");
+    }
+  }
+
+  /** Returns where this end connects to and listens, by the name of the setting. */
+  private Map<String, List<HostPorts>> addresses(Side side) {
+    Map<String, List<HostPorts>> addresses = new LinkedHashMap<>();
+    addresses.put(
+        LinkKeys.replicas(Side.RECEIVING),
+        link.receiving().replicas().stream()
+            .map(Replica::address)
+            .filter(address -> !address.isEmpty())
+            .map(HostPorts::parse)
+            .toList());
+    addresses.put(LinkKeys.PLACES, options.places());
+    if (side == Side.RECEIVING) {
+      addresses.put(LinkKeys.LOCAL_PLACES, options.localPlaces());
+      if (!options.listen().isEmpty()) {
+        addresses.put(LinkKeys.LISTEN, List.of(HostPorts.parse(options.listen())));
+      }
+    }
+    return addresses;
   }
 
   private LinkOptions readLinkOptions() {
@@ -303,7 +325,7 @@ public class LinkConfig {
     return new BatchOptions((int) batch, millis(LinkKeys.LINGER), queue);
   }
 
-  private ConnectionOptions readConnection() {
+  private ConnectionOptions readConnection(TlsFiles tls) {
     requireOrder(LinkKeys.RECONNECT_MIN, LinkKeys.RECONNECT_MAX);
     return new ConnectionOptions(
         millis(LinkKeys.CONNECT_TIMEOUT),
@@ -313,8 +335,16 @@ public class LinkConfig {
         millis(LinkKeys.RECONNECT_MAX),
         config.getInt(LinkKeys.FLOW_WINDOW),
         config.getInt(LinkKeys.MAX_MESSAGE),
-        config.getString(LinkKeys.COMPRESSION).equalsIgnoreCase(LinkKeys.ZSTD),
+        readCompression(tls),
         readBandwidthLimit());
+  }
+
+  /** A service mesh reveals compressed sizes just as the link's own TLS does. */
+  private boolean readCompression(TlsFiles tls) {
+    String compression = config.getString(LinkKeys.COMPRESSION);
+    return compression == null
+        ? tls == null && config.getString(LinkKeys.SECURITY_PROTOCOL) == null
+        : compression.equalsIgnoreCase(LinkKeys.ZSTD);
   }
 
   private long readBandwidthLimit() {

@@ -5,6 +5,7 @@ import io.picsou.bench.replica.RolePlan;
 import io.picsou.core.cluster.Thresholds;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.local.LocalPorts;
+import io.picsou.transport.internal.handshake.LinkTls;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -72,6 +73,11 @@ record LinkContender(Strategy strategy) implements Contender {
     options.settings().entrySet().stream()
         .filter(setting -> takes(setting.getKey()))
         .forEach(setting -> settings.put(setting.getKey(), setting.getValue()));
+    // The hosts are namespaces of one machine, and Kafka, the rival, has no TLS either.
+    if (!LinkTls.isOn(settings::get)) {
+      settings.putIfAbsent("picsou.security.protocol", "PLAINTEXT");
+    }
+    settings.putIfAbsent("picsou.compression", "zstd");
     return settings;
   }
 

@@ -173,6 +173,10 @@ public enum Replicator {
     settings.put("picsou.link.id", topic);
     settings.put("picsou.sending.cluster", TopicFeed.LOG);
     settings.put("picsou.sending.replicas", replicas);
+    // MirrorMaker 2 neither votes nor encrypts in these benchmarks.
+    settings.put("picsou.sending.r", "0");
+    settings.put("picsou.security.protocol", "PLAINTEXT");
+    settings.put("picsou.compression", "zstd");
     settings.put("picsou.receiving.cluster", "b");
     settings.put("picsou.receiving.replicas", replicas);
     settings.put("picsou.receiving.places", endpoints.places());

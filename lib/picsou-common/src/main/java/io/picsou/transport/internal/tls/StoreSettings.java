@@ -23,6 +23,7 @@ public record StoreSettings(String prefix, Map<String, Object> values) {
   static final String CHAIN = "ssl.keystore.certificate.chain";
   static final String KEY_PASSWORD = "ssl.key.password";
   private static final String DEFAULT_TYPE = "JKS";
+  private static final String SECRET = "secret";
 
   /** The names of the settings that both stores have. */
   enum Store {
@@ -49,6 +50,16 @@ public record StoreSettings(String prefix, Map<String, Object> values) {
 
   public StoreSettings {
     values = Map.copyOf(values);
+  }
+
+  /** Returns stores that both consist of one PEM text: a private key and its certificate. */
+  public static StoreSettings ofSecret(String prefix, Password secret) {
+    return new StoreSettings(prefix, Map.of(SECRET, secret));
+  }
+
+  /** Returns whether the stores come from {@link #ofSecret}. */
+  public boolean isSecret() {
+    return has(SECRET);
   }
 
   /** Defines the settings under a prefix that ends with a dot. */
@@ -157,7 +168,8 @@ public record StoreSettings(String prefix, Map<String, Object> values) {
     if (has(store.location)) {
       return TlsSource.file(prefix + store.location, Path.of(text(store.location)));
     }
-    return has(inline) ? TlsSource.inline(prefix + inline, (Password) values.get(inline)) : null;
+    String name = isSecret() ? SECRET : inline;
+    return has(name) ? TlsSource.inline(prefix + name, (Password) values.get(name)) : null;
   }
 
   String type(Store store) {
@@ -165,7 +177,7 @@ public record StoreSettings(String prefix, Map<String, Object> values) {
   }
 
   boolean isPem(Store store) {
-    return type(store).equalsIgnoreCase("PEM");
+    return isSecret() || type(store).equalsIgnoreCase("PEM");
   }
 
   boolean has(String name) {

@@ -11,6 +11,7 @@ import io.picsou.pair.internal.model.ConnectorRole;
 import io.picsou.pair.internal.model.PairLink;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.internal.config.LinkKeys;
+import io.picsou.transport.internal.config.PlaintextRule;
 import io.picsou.transport.internal.handshake.EndpointIdentity;
 import io.picsou.transport.internal.handshake.LinkTls;
 import io.picsou.transport.internal.handshake.SharedSettings;
@@ -19,6 +20,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.Function;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
@@ -52,9 +54,14 @@ public final class LinkEndsCheck {
     }
   }
 
-  /** Checks the pair file. Only what certainly fails the handshake is an error. */
+  /** Checks the pair file. Only what the handshake or the workers refuse is an error. */
   static List<Finding> findings(PairLink link) {
     return List.copyOf(new LinkEndsCheck(link, link::settings).findings.values());
+  }
+
+  /** Returns whether a link lacks TLS although it needs it. {@link #findings} then says so. */
+  static boolean lacksTls(PairLink link) {
+    return new LinkEndsCheck(link, link::settings).findings.containsKey(LinkKeys.SECRET);
   }
 
   /**
@@ -94,7 +101,7 @@ public final class LinkEndsCheck {
     shared.keySet().retainAll(SharedSettings.names());
     shared.values().removeIf(String::isBlank);
     shared.keySet().removeIf(key -> isReference(senders, key) || isReference(receivers, key));
-    shared.putAll(Map.of(LinkKeys.PLACES, "unused:1", LinkKeys.COMPRESSION, "none"));
+    shared.putAll(Map.of(LinkKeys.PLACES, "localhost:1", LinkKeys.COMPRESSION, "none"));
     Peer sender = new Peer(Side.SENDING, 0);
     LinkConfig config =
         new LinkConfig(
@@ -111,10 +118,31 @@ public final class LinkEndsCheck {
     if (sends != LinkTls.isOn(receivers::get)) {
       findings.put(
           "TLS",
-          Finding.warning(
-              "only %s uses TLS, so the link cannot connect. Configure it for both sides, with picsou.ssl.* or picsou.tls.*"
-                  .formatted(sends ? link.from() : link.to())));
+          Finding.error(
+              "only %s uses TLS, so the link cannot connect. Give both sides the same %s, or certificates in picsou.ssl.* or picsou.tls.*"
+                  .formatted(sends ? link.from() : link.to(), LinkKeys.SECRET)));
+    } else if (!sends) {
+      // Workers refuse it too, but a gateway may block their validation.
+      plaintextRefusal(senders, LinkKeys.PLACES)
+          .or(
+              () ->
+                  plaintextRefusal(
+                      receivers, LinkKeys.PLACES, LinkKeys.LOCAL_PLACES, LinkKeys.LISTEN))
+          .map(text -> Finding.error(link.pair().file() + ": " + text.replaceFirst("\\.$", "")))
+          .ifPresent(error -> findings.put(LinkKeys.SECRET, error));
     }
+  }
+
+  private static Optional<String> plaintextRefusal(Map<String, String> end, String... keys) {
+    if (isReference(end, LinkKeys.SECURITY_PROTOCOL)) {
+      return Optional.empty();
+    }
+    Map<String, List<HostPorts>> addresses = new LinkedHashMap<>();
+    for (String key : keys) {
+      addresses.put(key, items(end.getOrDefault(key, "")).stream().map(HostPorts::parse).toList());
+    }
+    String protocol = end.getOrDefault(LinkKeys.SECURITY_PROTOCOL, "").strip();
+    return PlaintextRule.refusal(protocol.isEmpty() ? null : protocol, addresses);
   }
 
   private void checkWindows() {

@@ -7,6 +7,8 @@ import io.picsou.pair.internal.model.ConnectorRole;
 import io.picsou.pair.internal.model.PairLink;
 import io.picsou.pair.internal.model.Secrets;
 import io.picsou.runner.InvalidConfigurationException;
+import io.picsou.transport.internal.config.LinkKeys;
+import io.picsou.transport.internal.config.TlsSettings;
 import io.picsou.transport.internal.handshake.LinkTls;
 import io.picsou.transport.internal.tls.TlsLoader;
 import io.picsou.transport.settings.OwnCertificate;
@@ -24,6 +26,7 @@ import java.util.regex.Pattern;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
 import org.apache.kafka.common.config.ConfigException;
+import org.apache.kafka.common.config.types.Password;
 
 /**
  * Checks that the certificates of both ends fit together, which the workers cannot, because each
@@ -38,9 +41,43 @@ record TlsCheck(PairLink link) {
     if (sends != LinkTls.isOn(link.settings(PICSOU_SOURCE)::get)) {
       return List.of(); // LinkEndsCheck reports it.
     }
-    return sends
+    if (!sends) {
+      return LinkEndsCheck.lacksTls(link) ? List.of() : List.of(Finding.ok(plaintext()));
+    }
+    return secret(PICSOU_SINK).isEmpty() && secret(PICSOU_SOURCE).isEmpty()
         ? List.of(check(PICSOU_SINK, PICSOU_SOURCE), check(PICSOU_SOURCE, PICSOU_SINK))
-        : List.of(Finding.ok("neither side uses TLS, so the link is not encrypted"));
+        : List.of(checkSecrets());
+  }
+
+  private String plaintext() {
+    String protocol = link.settings(PICSOU_SOURCE).getOrDefault(LinkKeys.SECURITY_PROTOCOL, "");
+    return protocol.isBlank()
+        ? "the link stays on the loopback interface, so it needs no TLS"
+        : "the link is not encrypted, as %s says".formatted(LinkKeys.SECURITY_PROTOCOL);
+  }
+
+  private String secret(ConnectorRole end) {
+    return link.settings(end).getOrDefault(LinkKeys.SECRET, "").strip();
+  }
+
+  private Finding checkSecrets() {
+    try {
+      return !secret(PICSOU_SINK).isEmpty()
+              && !secret(PICSOU_SOURCE).isEmpty()
+              && certificateOfSecret(PICSOU_SINK).equals(certificateOfSecret(PICSOU_SOURCE))
+          ? Finding.ok("both sides have the same secret, so the link uses TLS")
+          : Finding.warning(
+              "the sides do not have the same %s, so the link cannot connect"
+                  .formatted(LinkKeys.SECRET));
+    } catch (ConfigException | InvalidConfigurationException e) {
+      return Finding.unknown(
+          "whether both sides have the same secret (%s)".formatted(e.getMessage()));
+    }
+  }
+
+  private X509Certificate certificateOfSecret(ConnectorRole end) {
+    String text = Secrets.resolve(LinkKeys.SECRET, secret(end), "Provide the value here too");
+    return TlsSettings.readSecret(new Password(text)).keyStore().certificates()[0];
   }
 
   /** Reads the certificate of an end, or returns null if it has none. */

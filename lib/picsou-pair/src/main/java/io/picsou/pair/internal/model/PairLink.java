@@ -315,7 +315,7 @@ public record PairLink(
                 Side.RECEIVER_ADDRESSES,
                 to.receiverAddresses()));
     if (role.isSource()) {
-      settings.put(LISTEN, "0.0.0.0:7100-7109");
+      settings.put(LISTEN, to.defaultListenAddress());
     }
     if (generation > 0) {
       settings.put("picsou.sending.epoch", Integer.toString(generation));

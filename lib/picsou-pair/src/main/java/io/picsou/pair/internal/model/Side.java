@@ -5,6 +5,7 @@ import io.picsou.pair.internal.rest.WorkerAddress;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.mirror.MirrorEnd;
 import io.picsou.runner.InvalidConfigurationException;
+import io.picsou.transport.settings.HostPorts;
 import io.picsou.transport.settings.PemFile;
 import java.nio.file.Path;
 import java.util.Arrays;
@@ -48,7 +49,9 @@ public record Side(String name, Map<String, String> settings) {
       Set.of(REST_USER, REST_PASSWORD, REST_CA, REST_CERTIFICATE, REST_KEY);
   private static final Set<String> ETCD_CONNECTION =
       Set.copyOf(EtcdConfig.defineConnection(new ConfigDef()).names());
-  private static final String PORTS = ":7100-7109";
+  private static final int FIRST_PORT = 7100;
+  private static final int LAST_PORT = 7109;
+  private static final String PORTS = ":" + FIRST_PORT + "-" + LAST_PORT;
   private static final String USE_LOCAL_PROVIDER = "Use ${env:NAME} or ${file:PATH:KEY}";
 
   public Side {
@@ -98,6 +101,23 @@ public record Side(String name, Map<String, String> settings) {
         .map(each -> each.base().getHost() + PORTS)
         .distinct()
         .collect(Collectors.joining(","));
+  }
+
+  /**
+   * Returns where the receivers listen unless the pair file says so: on all interfaces, or only on
+   * the loopback interface if nobody looks for them elsewhere.
+   */
+  String defaultListenAddress() {
+    String all = receiverAddresses() + "," + settings.getOrDefault(LOCAL_RECEIVER_ADDRESSES, "");
+    try {
+      List<HostPorts> addresses = items(all).stream().map(HostPorts::parse).toList();
+      if (!addresses.isEmpty() && addresses.stream().allMatch(HostPorts::isLoopback)) {
+        return new HostPorts(addresses.get(0).host(), FIRST_PORT, LAST_PORT).toString();
+      }
+    } catch (IllegalArgumentException e) {
+      // An address is malformed or refers to a config provider. The workers validate it.
+    }
+    return "0.0.0.0" + PORTS;
   }
 
   /** Returns a warning if senders would look for the receivers at the host of a REST gateway. */

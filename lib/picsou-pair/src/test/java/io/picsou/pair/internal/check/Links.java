@@ -12,14 +12,17 @@ import java.util.stream.Collectors;
 final class Links {
   private Links() {}
 
-  /** Returns the link of a pair file with these further lines, which spaces separate. */
+  /**
+   * Returns the link of a pair file with these further lines, which spaces separate. The last value
+   * of a setting counts.
+   */
   static PairLink with(String lines) {
     List<Side> sides = List.of(side("a", lines), side("b", lines));
     return new PairLink(
         new Pair("pair", sides, section(lines, "(?![ab]\\.)")),
         sides.get(0),
         sides.get(1),
-        "a-to-b-1",
+        "a-to-b-20260131-235959-3fa2c1",
         0,
         0,
         false);
@@ -34,6 +37,7 @@ final class Links {
     return Pattern.compile("(?:^| )" + prefix + "([^ =]+)=(\\S*)")
         .matcher(lines)
         .results()
-        .collect(Collectors.toMap(line -> line.group(1), line -> line.group(2)));
+        .collect(
+            Collectors.toMap(line -> line.group(1), line -> line.group(2), (first, last) -> last));
   }
 }

@@ -49,7 +49,7 @@ class TlsCheckTest {
   @Test
   void warnsUntilBothSidesTrustEachOther() throws Exception {
     X509Bundle ca = authority();
-    assertThat(findings()).startsWith("[ok: ").contains("not encrypted");
+    assertThat(findings()).as("a plaintext link between hosts").isEqualTo("[]");
     secure(a, new CertificateBuilder(), ca);
     assertThat(findings()).doesNotContain("ok: ");
     secure(b, new CertificateBuilder(), authority());
@@ -59,6 +59,28 @@ class TlsCheckTest {
         new CertificateBuilder().addExtendedKeyUsageClientAuth().addExtendedKeyUsageServerAuth(),
         ca);
     assertThat(findings()).contains("ok: a: ", "ok: b: ");
+  }
+
+  @Test
+  void comparesTheSecretsOfBothSides() throws Exception {
+    X509Bundle first = authority();
+    X509Bundle second = authority();
+    a.put("picsou.secret", first.getPrivateKeyPEM() + first.getCertificatePEM());
+    b.put("picsou.secret", second.getPrivateKeyPEM() + second.getCertificatePEM());
+    assertThat(findings()).startsWith("[warning: the sides do not have the same picsou.secret");
+    b.put("picsou.secret", a.get("picsou.secret").replaceAll("\\R", ""));
+    assertThat(findings()).startsWith("[ok: both sides have the same secret");
+    b.put("picsou.secret", "${vault:link:secret}");
+    assertThat(findings()).startsWith("[unknown: ").doesNotContain("BEGIN");
+  }
+
+  @Test
+  void saysWhyALinkNeedsNoTls() {
+    b.put("workers", "localhost");
+    assertThat(findings()).startsWith("[ok: the link stays on the loopback interface");
+    a.put("picsou.security.protocol", "PLAINTEXT");
+    b.putAll(Map.of("workers", "b0", "picsou.security.protocol", "PLAINTEXT"));
+    assertThat(findings()).startsWith("[ok: the link is not encrypted");
   }
 
   @Test

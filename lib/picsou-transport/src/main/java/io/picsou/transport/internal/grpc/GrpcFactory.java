@@ -142,7 +142,7 @@ public final class GrpcFactory {
     NettyChannelBuilder builder =
         DirectChannel.builder(destination.address(), destination.host())
             .eventLoopGroup(LOOPS)
-            .channelFactory(() -> clientChannel(options, limiter, arrivals))
+            .channelFactory(() -> clientChannel(options, tls != null, limiter, arrivals))
             .directExecutor();
     return (tls == null ? builder.usePlaintext() : builder.sslContext(tls))
         .disableRetry()
@@ -180,9 +180,7 @@ public final class GrpcFactory {
             .bossEventLoopGroup(LOOPS)
             .workerEventLoopGroup(LOOPS)
             .channelFactory(
-                () ->
-                    serverChannel(
-                        options, tls == null ? new NonGrpcConnectionFilter(owner) : null, limits));
+                () -> serverChannel(options, new ProtocolFilter(owner, tls != null), limits));
     Server server =
         (tls == null ? builder : builder.sslContext(tls))
             .directExecutor()
@@ -205,11 +203,12 @@ public final class GrpcFactory {
   }
 
   private static Channel clientChannel(
-      ConnectionOptions options, BandwidthLimiter limiter, ArrivalMonitor arrivals) {
+      ConnectionOptions options, boolean tls, BandwidthLimiter limiter, ArrivalMonitor arrivals) {
     Channel connection =
         LargeHttp2Frames.on(EPOLL ? new EpollSocketChannel() : new NioSocketChannel());
     Duration idle = Collections.max(List.of(options.keepAlive(), MIN_CLIENT_KEEP_ALIVE));
     connection.pipeline().addFirst(new KeepAlive(idle, options.keepAliveTimeout()));
+    TlsMismatch.install(connection, tls);
     if (arrivals != null) {
       arrivals.observe(connection);
     }
@@ -220,7 +219,7 @@ public final class GrpcFactory {
   }
 
   private static ServerChannel serverChannel(
-      ConnectionOptions options, NonGrpcConnectionFilter filter, HandshakeLimits limits) {
+      ConnectionOptions options, ProtocolFilter filter, HandshakeLimits limits) {
     ServerChannel server = EPOLL ? new EpollServerSocketChannel() : new NioServerSocketChannel();
     ChannelHandler acceptor =
         new ChannelInboundHandlerAdapter() {
@@ -230,9 +229,7 @@ public final class GrpcFactory {
             connection
                 .pipeline()
                 .addFirst(new KeepAlive(options.keepAlive(), options.keepAliveTimeout()));
-            if (filter != null) {
-              filter.install(connection);
-            }
+            filter.install(connection);
             if (limits != null) {
               limits.install(connection);
             }

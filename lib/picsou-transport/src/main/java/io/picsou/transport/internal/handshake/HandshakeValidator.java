@@ -3,13 +3,16 @@ package io.picsou.transport.internal.handshake;
 import io.grpc.Status;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
+import io.picsou.transport.TlsFiles;
 import io.picsou.transport.Wire;
+import io.picsou.transport.internal.config.LinkKeys;
 import javax.net.ssl.SSLSession;
 
 /**
  * Validates a peer's {@link Wire.Hello}. The shared settings must match ours, the peer must be a
- * replica that we may talk to, and with TLS its certificate must name that replica. A mismatch is
- * reported with the setting's name and both values, so that the user can fix the configuration.
+ * replica that we may talk to, and with TLS its certificate must name that replica. A peer that
+ * knows the link's ID gets the name of a setting that differs and both values, so that the user can
+ * fix the configuration.
  */
 public final class HandshakeValidator {
   private final EndpointIdentity identity;
@@ -56,7 +59,10 @@ public final class HandshakeValidator {
   }
 
   private Status checkCertificate(Wire.Hello theirs, SSLSession tls) {
-    if (identity.options().tls() == null) {
+    TlsFiles own = identity.options().tls();
+    // With a shared secret, the TLS handshake has admitted only its holders, who may be any
+    // replica.
+    if (own == null || own.stores().isSecret()) {
       return null;
     }
     Peer peer = peer(theirs);
@@ -70,13 +76,24 @@ public final class HandshakeValidator {
               "the wire protocol's version", theirs, mine.getVersion(), theirs.getVersion())
           + "; run the same release at both ends";
     }
+    if (!mine.getLink().equals(theirs.getLink())) {
+      // The peer gets this text, and must not learn anything about a link that it does not know.
+      return "picsou.link.id differs: %s has %s, and the replica at this address belongs to another link"
+          .formatted(peer(theirs), PeerText.safe(theirs.getLink(), PeerText.VALUE_CHARACTERS));
+    }
     return SharedSettings.compareHellos(mine, theirs).stream()
         .findFirst()
         .map(
             each ->
                 mismatchMessage(each.setting(), theirs, each.first(), each.second())
-                    + "; give both ends the same value")
+                    + remedy(each.setting()))
         .orElse(null);
+  }
+
+  private static String remedy(String setting) {
+    return setting.equals(LinkKeys.r(Side.SENDING))
+        ? "; give both ends the same value. Set it explicitly while one end runs 1.9.0, whose default is 0"
+        : "; give both ends the same value";
   }
 
   /** Returns why the peer's side or replica ID is invalid, or null if both are valid. */

@@ -18,7 +18,11 @@ import org.apache.kafka.common.config.ConfigException;
 /** What the settings of one end of a link say about its TLS, without a connection. */
 public final class LinkTls {
   private static final List<String> CERTIFICATES =
-      List.of(LinkKeys.TLS_CERT, "picsou.ssl.keystore.location", "picsou.ssl.keystore.key");
+      List.of(
+          LinkKeys.SECRET,
+          LinkKeys.TLS_CERT,
+          "picsou.ssl.keystore.location",
+          "picsou.ssl.keystore.key");
 
   /** The extended key usages of RFC 5280, section 4.2.1.12. */
   private static final String ANY_USAGE = "2.5.29.37.0";

@@ -50,7 +50,8 @@ public final class SharedSettings {
     values.put(prefix + ".cluster", cluster.getId());
     values.put(prefix + ".epoch", cluster.getEpoch());
     values.put(prefix + ".replicas", "stakes " + cluster.getStakesList());
-    values.put(prefix + ".u", cluster.getU());
+    // The default of u follows from r, so r is the likelier cause of a difference.
     values.put(prefix + ".r", cluster.getR());
+    values.put(prefix + ".u", cluster.getU());
   }
 }

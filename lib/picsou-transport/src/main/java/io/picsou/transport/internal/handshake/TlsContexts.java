@@ -32,6 +32,7 @@ public final class TlsContexts {
   private static final String PROTOCOL = "TLSv1.3";
 
   private final TlsLoader loader;
+  private final boolean isSecret;
 
   /** The setting at which errors of the own certificate are reported. */
   private final TlsSource certificate;
@@ -43,6 +44,7 @@ public final class TlsContexts {
             file(LinkKeys.TLS_CERT, files.certificate()),
             file(LinkKeys.TLS_KEY, files.key()),
             file(LinkKeys.TLS_CA, files.authorities()));
+    this.isSecret = files.stores().isSecret();
     this.certificate =
         files.certificate() == null
             ? files.stores().keyStore()
@@ -89,6 +91,9 @@ public final class TlsContexts {
    * @throws ConfigException that names the invalid setting
    */
   public void check(String name) {
+    if (isSecret) {
+      return; // It names no replica. It is also its own trust anchor, which does not expire.
+    }
     X509Certificate first = loader.own().chain()[0];
     loader.trusted();
     try {

@@ -103,9 +103,7 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
       return;
     }
     if (network.validator().isMisdirected(hello)) {
-      String here =
-          network.identity().self() + " of link " + network.identity().link().id() + " is here";
-      session.close(Status.NOT_FOUND.withDescription(here));
+      session.close(Status.NOT_FOUND.withDescription("another receiver is here"));
       return;
     }
     Status refusal = network.validator().refusal(hello, session.tlsSession());
@@ -184,7 +182,10 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
     if (tracked && !reason.equals(reported.get(peer))) {
       reported.put(peer, reason);
       LOG.warn(
-          "refused a connection from {}: {}; further occurrences are only counted", peer, reason);
+          "link {} refused a connection from {}: {}; further occurrences are only counted",
+          network.identity().link().id(),
+          peer,
+          reason);
     }
     session.close(refusal);
   }

@@ -36,6 +36,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Connects clients that are not replicas to a receiver's port. They must neither flood the log nor
@@ -103,11 +105,12 @@ class UnexpectedClientsIT {
     assertThat(log.toString(StandardCharsets.UTF_8).lines())
         .filteredOn(line -> !line.contains(" sender 0: ") && !line.contains(" receiver 0 at "))
         .filteredOn(line -> !line.endsWith("link l is not encrypted"))
-        .hasSizeLessThanOrEqualTo(1);
+        .allMatch(line -> line.contains("More such calls are not reported"))
+        .hasSizeLessThanOrEqualTo(2);
   }
 
   @Test
-  void aPlaintextPortLogsThemOnce() throws Exception {
+  void aPlaintextPortLogsEachKindOnce() throws Exception {
     assertQuiet(Loopback.options(), Loopback.options());
     assertThat(log.toString(StandardCharsets.UTF_8)).contains("does not speak gRPC");
   }
@@ -167,6 +170,24 @@ class UnexpectedClientsIT {
       for (Socket each : idle) {
         each.close();
       }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, 'does not use TLS, but this receiver does', 'the receiver uses TLS, but this end does not'",
+    "false, 'uses TLS, but this receiver does not', 'the receiver does not use TLS, but this end does'"
+  })
+  void bothEndsReportThatOnlyOneUsesTls(boolean atReceiver, String ofReceiver, String ofSender)
+      throws Exception {
+    EndpointOptions plaintext = Loopback.options();
+    EndpointOptions tls = plaintext.withTls(new TestCertificates(directory, "ca").of("r", 0));
+    try (ReceiverEndpoint receiver =
+            ReceiverEndpoint.open(link, 0, atReceiver ? tls : plaintext, 0);
+        SenderEndpoint sender = SenderEndpoint.open(link, 0, atReceiver ? plaintext : tls, 0)) {
+      await().untilAsserted(() -> assertThat(sender.status()).contains(ofSender, "picsou.secret"));
+      await().until(() -> log.toString(StandardCharsets.UTF_8).contains(ofReceiver));
+      assertThat(receiver.failure()).isNull();
     }
   }
 

@@ -51,6 +51,16 @@ class HandshakeValidatorTest {
   }
 
   @Test
+  void aPeerOfAnotherLinkLearnsNothingAboutThisOne() {
+    Link stranger = Loopback.link("guess", 5, 3);
+    Status refusal =
+        validator.refusal(EndpointIdentity.of(stranger, Peer.sender(4), options).hello(), null);
+    assertThat(refusal.getDescription())
+        .isEqualTo(
+            "picsou.link.id differs: sender 4 has guess, and the replica at this address belongs to another link");
+  }
+
+  @Test
   void anotherEpochIsRefused() {
     Wire.Hello hello = hello(Peer.sender(0));
     Wire.Hello newer =
