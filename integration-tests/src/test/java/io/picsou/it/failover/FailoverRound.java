@@ -335,7 +335,13 @@ final class FailoverRound {
     // It is refused if the primary was wiped, and so has nothing to promote.
     execute(
         List.of(
-            "promote", "--lost", addresses, "--prefix", deployment.prefix(), "--allow-incomplete"));
+            "promote",
+            "--lost",
+            addresses,
+            "--prefix",
+            deployment.prefix(),
+            "--allow-incomplete",
+            "--skip=drain,revision,leases"));
     for (int site : sites.all()) {
       if (site != primary) {
         List<String> replace = with(deployment.start(primary, site), "--replace");

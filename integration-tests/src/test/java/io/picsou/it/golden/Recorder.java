@@ -424,7 +424,7 @@ public final class Recorder {
 
     b.etcd.put("/local/x", "foreign");
     Tasks.applyToEtcd(b.endpoint, log, () -> b.etcd.get("/shop/z").getVersion() > 0);
-    picsou("promote", "--lost", b.endpoint);
+    picsou("promote", "--lost", b.endpoint, "--skip=drain");
     recordARestore(settings, lastOffset(log));
   }
 

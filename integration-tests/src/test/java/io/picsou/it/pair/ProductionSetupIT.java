@@ -86,8 +86,8 @@ class ProductionSetupIT {
     }
 
     sites.shortenOperatorCertificate();
-    assertThat(connect(pair, 0, "check", "a"))
-        .contains("warning: b: etcd has authentication disabled", EXPIRY);
+    assertThat(connect(pair, 1, "check", "a"))
+        .contains("error: etcd of b has authentication disabled", EXPIRY);
     sites.renewCertificates();
     Etcdctl.enableAuthentication(b);
     assertThat(run("check"))

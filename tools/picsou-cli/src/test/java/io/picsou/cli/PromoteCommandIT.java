@@ -324,7 +324,8 @@ class PromoteCommandIT extends TwoClustersFixture {
       long revision = clientA.put(PREFIX + "order", "paid");
       await().until(() -> clientB.content(PREFIX).size() == 3);
       assertThat(copy.failure()).isNull();
-      assertThat(picsou(0, "promote", "--lost", b)).contains("up to revision " + revision + " ");
+      assertThat(picsou(0, "promote", "--lost", b, "--skip=drain"))
+          .contains("up to revision " + revision + " ");
     }
   }
 
@@ -445,12 +446,14 @@ class PromoteCommandIT extends TwoClustersFixture {
       assertChangesNothing(
           () -> {
             assertThat(picsou(1, "promote", "--lost", c, "--dry-run")).contains("--skip order");
-            assertThat(picsou(1, "promote", "--lost", c)).contains("--skip order");
+            assertThat(picsou(1, "promote", "--lost", c))
+                .contains("run: picsou promote --lost %s --skip order,rewrite".formatted(c));
             assertThat(picsou(1, "promote", c, "--source", a)).doesNotContain("Stop all clients");
-            picsou(0, "promote", "--lost", c, "--dry-run", "--skip", "order");
+            picsou(0, "promote", "--lost", c, "--dry-run", "--skip", "order,rewrite");
           });
       assertThat(client.revision()).isEqualTo(revision);
-      assertThat(picsou(0, "promote", "--lost", c, "--skip", "order")).contains("Verified 42 keys");
+      assertThat(picsou(0, "promote", "--lost", c, "--skip", "order,rewrite"))
+          .contains("Verified 42 keys");
       assertThat(client.content(PREFIX)).isEqualTo(clientA.content(PREFIX));
     }
   }
@@ -510,9 +513,20 @@ class PromoteCommandIT extends TwoClustersFixture {
         await()
             .failFast(() -> copy.failure() != null)
             .until(() -> clientA.count(key) == clientB.count(key));
-        assertThat(
-                picsou(0, "promote", to.endpoints(), "--lost", "--dry-run", "--allow-incomplete"))
-            .contains("drains no Kafka topic");
+        assertThat(picsou(1, "promote", to.endpoints(), "--lost", "--allow-incomplete"))
+            .contains(
+                "drains no Kafka topic",
+                "To accept that, run: picsou promote %s --lost --allow-incomplete --skip drain"
+                    .formatted(to.endpoints()));
+        picsou(
+            0,
+            "promote",
+            to.endpoints(),
+            "--lost",
+            "--allow-incomplete",
+            "--skip",
+            "drain",
+            "--dry-run");
         assertThat(picsou(0, "promote", to.endpoints(), "--source", from.endpoints()))
             .contains("primary in epoch " + epoch);
       }

@@ -35,7 +35,8 @@ import picocli.CommandLine.Spec;
     name = "check",
     description = {
       "Checks the workers, their plugins and policies, the connectors' settings, the topics, and the"
-          + " logins and permissions at both etcd clusters. Changes nothing.",
+          + " logins and permissions at both etcd clusters, and whether a promotion would be refused."
+          + " Changes nothing.",
       "Prints one line for each finding: ok, warning, error, or unknown for what it cannot see."
           + " The exit code is 1 if there is an error."
     })
@@ -63,24 +64,31 @@ final class CheckCommand implements Callable<Integer> {
         PairSession session =
             new PairSession(pair, login.security(), progress, Duration.ZERO, null)) {
       session.contactAll();
-      return check(pair, session.workers());
+      return check(pair, session);
     }
   }
 
-  private int check(Pair pair, PairWorkers workers) throws InterruptedException {
+  private int check(Pair pair, PairSession session) throws InterruptedException {
+    PairWorkers workers = session.workers();
+    List<Finding> ofStandbys = new ArrayList<>();
     PrintWriter out = spec.commandLine().getOut();
     Preflight preflight = workers.preflight();
     List<Placement.Risk> risks = new ArrayList<>();
     for (Side source : from == null ? pair.sides() : List.of(pair.side(from))) {
       PairLink link = PairLink.withNewId(pair, source, pair.other(source), false);
       preflight.check(link);
+      if (!preflight.sawUnreachableSide()) {
+        ofStandbys.addAll(session.checkStandby(link));
+      }
       Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);
       for (Side side : preflight.sidesWithWorkers()) {
         found.putAll(workers.observe(link, side));
       }
       risks.addAll(new Placement(link, found, LinkPaths.UNKNOWN).risks());
     }
-    preflight.findings().forEach(out::println);
+    List<Finding> findings = new ArrayList<>(preflight.findings());
+    findings.addAll(ofStandbys);
+    findings.forEach(out::println);
     ExpiryCheck expiry = new ExpiryCheck(Instant.now());
     for (Side side : pair.sides()) {
       expiry.ofFiles(pair, side).forEach(out::println);
@@ -90,7 +98,7 @@ final class CheckCommand implements Callable<Integer> {
     }
     risks.forEach(risk -> out.println(new Finding(Finding.Level.WARNING, risk.text())));
     out.flush();
-    boolean failed = preflight.findings().stream().anyMatch(Finding::isError);
+    boolean failed = findings.stream().anyMatch(Finding::isError);
     return failed ? ExitCode.SOFTWARE : ExitCode.OK;
   }
 }

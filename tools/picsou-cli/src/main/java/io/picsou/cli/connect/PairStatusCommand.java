@@ -7,7 +7,6 @@ import io.picsou.cli.status.ParallelQuery;
 import io.picsou.pair.internal.check.ExpiryCheck;
 import io.picsou.pair.internal.check.Finding;
 import io.picsou.pair.internal.check.SplitCheck;
-import io.picsou.pair.internal.check.StandbyCheck;
 import io.picsou.pair.internal.control.LinkPaths;
 import io.picsou.pair.internal.control.PairSession;
 import io.picsou.pair.internal.control.Placement;
@@ -51,7 +50,8 @@ import picocli.CommandLine.Spec;
     description = {
       "Reports which side is the primary, how old the copy is, and whether it would survive the loss of any one worker.",
       "It needs no JMX, works while a side is down, and changes nothing. The exit code is 1 if a side"
-          + " does not answer or is not one cluster, a task does not run, or the copy is missing, incomplete, too old or of another history."
+          + " does not answer or is not one cluster, a task does not run, or the copy is missing, incomplete, too old or of another history.",
+      "It warns of whatever would make a promotion refuse."
     })
 final class PairStatusCommand implements Callable<Integer> {
   @Mixin private PairFile file;
@@ -289,16 +289,18 @@ final class PairStatusCommand implements Callable<Integer> {
     }
     if (etcdAnswers) {
       queries.put(
-          "The etcd clusters",
+          "The check of a promotion of " + link.to(),
           () -> {
             try (PairSession session = open(link.pair(), login.security())) {
               session.contactEtcd();
-              return new StandbyCheck(link, session::etcd).authentication();
+              return session.checkStandby(link);
             }
           });
     }
-    return new ParallelQuery(Duration.ofSeconds(timeoutSeconds))
-        .run(queries).stream().map(Finding::text).toList();
+    ParallelQuery query = new ParallelQuery(Duration.ofSeconds(timeoutSeconds));
+    return Stream.concat(
+            query.run(queries).stream().map(Finding::text), query.unreachable().stream())
+        .toList();
   }
 
   /** Workers that do not report on their receivers leave the paths unknown, which is no problem. */

@@ -128,13 +128,8 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
     if (planned && allowIncomplete) {
       throw new ParameterException(spec.commandLine(), "--allow-incomplete needs --lost");
     }
-    if (skip.skipsDrain()) {
-      throw new ParameterException(
-          spec.commandLine(),
-          "--skip drain is only for picsou connect failover --lost, because this command drains no Kafka topic");
-    }
-    if (!planned) {
-      skip.skipDrain();
+    if (planned && skip.skipsDrain()) {
+      throw new ParameterException(spec.commandLine(), "--skip drain needs --lost");
     }
     EtcdLogin login = !planned && !targetLogin.isGiven() ? sourceLogin : targetLogin;
     MirrorEnd to = connect(login, "STANDBY", standby);
@@ -166,11 +161,6 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
     List<Executor> executors = new ArrayList<>();
     for (Site range : ranges) {
       executors.add(executor(range, to, from, source));
-    }
-    if (from == null && ranges.stream().anyMatch(range -> !range.isMirror())) {
-      say(
-          "warning: This command drains no Kafka topic. Entries that the sink has not applied yet are lost,"
-              + " even if Kafka has them. To apply them first, use picsou connect failover --lost.");
     }
     promote(
         executors, from == null ? new Request.PromoteLost(allowIncomplete) : new Request.Switch());
@@ -280,6 +270,11 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
   @Override
   public Promotion promotion() {
     return skip.promotion();
+  }
+
+  @Override
+  public boolean drainsTopics() {
+    return false;
   }
 
   @Override

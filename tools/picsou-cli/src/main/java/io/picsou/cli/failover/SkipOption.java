@@ -13,21 +13,16 @@ public final class SkipOption {
       paramLabel = "PART",
       split = ",",
       description =
-          "Leave out parts of the promotion: order, leases, revision, rewrite, compaction, quota"
-              + " or verification. A failed check names the part, and what clients lose without it."
-              + " picsou connect failover --lost also takes drain, and then needs no Connect worker,"
-              + " but loses the entries that are still in Kafka.")
+          "Leave out parts of the promotion: drain, order, leases, revision, rewrite, compaction, quota"
+              + " or verification. A refusal names the part, and what clients lose without it."
+              + " drain needs --lost, and loses the entries that are still in Kafka. picsou connect"
+              + " failover then needs no Connect worker.")
   private Set<Skip> skipped = new HashSet<>();
 
   private Promotion promotion;
 
   public boolean skipsDrain() {
     return skipped.contains(Skip.DRAIN);
-  }
-
-  /** Takes note that the command drains no topic. Call it before {@link #promotion}. */
-  public void skipDrain() {
-    skipped.add(Skip.DRAIN);
   }
 
   /** Returns the one promotion of this command. */

@@ -121,7 +121,8 @@ public final class MirrorCommand implements Callable<Integer> {
       names = "--check",
       description =
           "Compare both clusters instead, at the revision of the target's checkpoint, and list the keys"
-              + " that differ. The mirror may run meanwhile. The exit code is 1 if any differs.")
+              + " that differ. The mirror may run meanwhile. The exit code is 1 if any differs. It"
+              + " also warns of whatever would make a promotion refuse.")
   private boolean check;
 
   @Option(
@@ -175,6 +176,9 @@ public final class MirrorCommand implements Callable<Integer> {
             different.incrementAndGet();
           });
       comparison.notes().forEach(spec.commandLine().getErr()::println);
+      for (String objection : comparison.promotionObjections()) {
+        spec.commandLine().getErr().println("warning: " + objection);
+      }
       out.printf(
           "%d of %d keys differ at revision %d of the source%n",
           different.get(), comparison.keys(), comparison.revision());

@@ -1,5 +1,6 @@
 package io.picsou.cli.process;
 
+import io.picsou.rsm.etcd.internal.promotion.PromotionRefusedException;
 import io.picsou.runner.InvalidConfigurationException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
@@ -32,6 +33,16 @@ public final class ErrorReport implements IExecutionExceptionHandler {
       return ExitCode.USAGE;
     }
     command.getErr().println(command.getColorScheme().errorText(describe(e)));
+    if (e instanceof PromotionRefusedException refusal) {
+      refusal
+          .skipOption()
+          .ifPresent(
+              parts ->
+                  command
+                      .getErr()
+                      .printf(
+                          "To accept that, run: %s --skip %s%n", TypedCommand.of(parsed), parts));
+    }
     if (System.getProperty("org.slf4j.simpleLogger.defaultLogLevel") != null) {
       e.printStackTrace(command.getErr());
     }

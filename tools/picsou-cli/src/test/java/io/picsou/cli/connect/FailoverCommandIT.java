@@ -7,6 +7,7 @@ import io.picsou.cli.Picsou;
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import java.io.PrintWriter;
@@ -109,6 +110,40 @@ class FailoverCommandIT {
     operator.connect(0, "failover", "b", "--lost");
     a.restartAll(0);
     assertThat(operator.connect(1, "status")).contains("The primary is b.", "a is not a standby");
+  }
+
+  @Test
+  void checkAndStatusReportWhatAPromotionWouldRefuse() throws Exception {
+    operator.connect(0, "start", "a", "b");
+    assertThat(operator.connect(0, "status", "--max-age-seconds=0")).doesNotContain("refused");
+    operator.connect(0, "stop");
+    try (EtcdClient standby = b.client(0)) {
+      LeaseKeys layout = LeaseKeys.of(EtcdClient.bytes("picsou/applied/a"), "picsou/applied/");
+      standby.delete(layout.fact(SourceFact.SHIFT).toStringUtf8());
+    }
+    String forecast = "warning: A promotion of b would be refused.";
+    assertThat(operator.connect(0, "check")).contains(forecast, "--skip leases");
+    assertThat(operator.connect(1, "status")).contains(forecast, "--skip leases");
+    assertThat(operator.connect(1, "failover", "b", "--lost", "--skip=drain"))
+        .contains("To accept that, run: picsou connect failover", "--skip leases");
+  }
+
+  @Test
+  void aProtectedPrimaryIsNotCopiedIntoAnOpenStandby() throws Exception {
+    Etcdctl.enableAuthentication(a);
+    Files.writeString(pair, Files.readString(pair) + "a.etcd.user=root\na.etcd.password=secret\n");
+    String leak = "etcd of b has authentication disabled";
+    assertThat(operator.connect(1, "check", "a")).contains("error: " + leak);
+    assertThat(operator.connect(1, "start", "a", "b")).contains(leak).doesNotContain("registered");
+  }
+
+  @Test
+  void aPairBetweenHostsNeedsASecret() throws Exception {
+    Files.writeString(pair, Files.readString(pair) + "b.picsou.receiving.places=b0:7100-7109\n");
+    assertThat(operator.connect(1, "check", "a")).containsOnlyOnce("openssl req");
+    assertThat(operator.connect(1, "start", "a", "b"))
+        .contains("picsou.secret")
+        .doesNotContain("registered");
   }
 
   @Test

@@ -49,7 +49,7 @@ public final class Operator {
   public String connect(int exitCode, String command, String... more) {
     List<String> all = new ArrayList<>(List.of("connect", command, pair.toString()));
     all.addAll(List.of(more));
-    if (!List.of("stop", "status", "verify").contains(command)) {
+    if (!List.of("check", "stop", "status", "verify").contains(command)) {
       all.add("--rescue-dir=" + pair.getParent());
     }
     Output output = new Output();

@@ -9,9 +9,11 @@ import io.etcd.jetcd.api.TxnResponse;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdCaller;
+import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.client.LeaseClient;
+import io.picsou.rsm.etcd.internal.failover.AccessControl;
 import io.picsou.rsm.etcd.internal.history.RaftProbe;
 import io.picsou.rsm.etcd.internal.history.RaftSample;
 import io.picsou.rsm.etcd.internal.request.Requests;
@@ -117,6 +119,13 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
     RangeResponse response = range("reading keys", next);
     Thread.sleep(throttle.pauseAfter(System.nanoTime() - start).toMillis());
     return response;
+  }
+
+  AccessControl accessControl() {
+    return new AccessControl(
+        end.settings().get(EtcdConfig.ENDPOINTS),
+        end.config(),
+        () -> await(() -> requests, KvClient::hasAuthentication));
   }
 
   /** Returns whether a lease exists and has not expired. */

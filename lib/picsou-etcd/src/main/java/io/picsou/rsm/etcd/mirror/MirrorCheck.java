@@ -6,6 +6,8 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.internal.failover.PromotionForecast;
+import io.picsou.rsm.etcd.internal.failover.Site;
 import io.picsou.rsm.etcd.internal.failover.Standbys;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.readiness.SinkPosition;
@@ -65,6 +67,7 @@ public final class MirrorCheck implements AutoCloseable {
   private final MirrorContext context;
   private final ClusterClient source;
   private final ClusterClient target;
+  private final Site targetSite;
   private final MemberCheck members;
   private final KeyPages targetPages = new KeyPages(this::readFromAllMembers);
   private final KeyPages recordPages = new KeyPages(this::readFromAllMembers);
@@ -125,7 +128,13 @@ public final class MirrorCheck implements AutoCloseable {
     this.context = new MirrorContext(stop, line -> {});
     this.source = new ClusterClient(settings.source(), context, range.prefix());
     this.target = new ClusterClient(settings.target(), context, range.toPrefix());
+    this.targetSite = MirrorRoles.site(settings.target(), target, range.toPrefix());
     this.members = new MemberCheck(settings.target().config(), context);
+  }
+
+  /** Returns why a promotion of a mirror's target would be refused. */
+  public List<String> promotionObjections() throws InterruptedException {
+    return PromotionForecast.of(targetSite);
   }
 
   /**

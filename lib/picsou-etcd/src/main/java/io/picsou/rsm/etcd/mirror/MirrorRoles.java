@@ -3,6 +3,7 @@ package io.picsou.rsm.etcd.mirror;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.ResponseHeader;
+import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.LastRevision;
 import io.picsou.rsm.etcd.internal.client.LeaderLease;
@@ -75,6 +76,7 @@ final class MirrorRoles implements Replication {
    * planner refuses.
    */
   void prepare(Trigger trigger) throws InterruptedException {
+    refuseOpenTarget();
     try {
       executor.run(request(trigger));
     } catch (RefusedException e) {
@@ -87,7 +89,18 @@ final class MirrorRoles implements Replication {
 
   /** Prints what {@link #prepare} would do. Returns false if that is nothing. */
   boolean dryRun(Trigger trigger) throws InterruptedException {
+    refuseOpenTarget();
     return executor.dryRun(request(trigger));
+  }
+
+  /** The last writes before a promotion are copied in any case. */
+  private void refuseOpenTarget() throws InterruptedException {
+    if (!options.catchUpOnly()) {
+      Optional<String> leak = target.accessControl().exposes(source.accessControl());
+      if (leak.isPresent()) {
+        throw RsmException.fatal("The mirror does not start: " + leak.get());
+      }
+    }
   }
 
   /** Throws if the planner would refuse {@link #prepare}, and changes nothing. */

@@ -9,6 +9,7 @@ import io.picsou.pair.internal.model.Side;
 import io.picsou.pair.internal.rest.RegisteredConnector;
 import io.picsou.rsm.RsmException;
 import io.picsou.runner.InvalidConfigurationException;
+import io.picsou.transport.internal.config.LinkKeys;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
@@ -58,7 +59,7 @@ public final class Preflight {
       attempt(() -> findings.addAll(EtcdCheck.run(link, side, etcd.apply(side))));
     }
     if (!unreachable) {
-      attempt(() -> findings.addAll(new StandbyCheck(link, etcd).run()));
+      attempt(() -> checkStandby(link));
     }
     findings.addAll(LinkEndsCheck.findings(link));
     findings.addAll(new TlsCheck(link).run());
@@ -73,6 +74,16 @@ public final class Preflight {
           Finding.error(
               "both sides use topic %s of the same Kafka cluster. Name four different topics"
                   .formatted(topic)));
+    }
+  }
+
+  private void checkStandby(PairLink link) throws InterruptedException {
+    try {
+      findings.addAll(new StandbyCheck(link, etcd).beforeFirstCopy());
+    } catch (RsmException e) {
+      findings.add(
+          Finding.unknown(
+              "%s: whether it could be promoted (%s)".formatted(link.to(), e.getMessage())));
     }
   }
 
@@ -92,7 +103,12 @@ public final class Preflight {
     for (ConnectorRole role : ConnectorRole.values()) {
       if (link.sideOf(role).equals(side)) {
         AcceptedSettings accepted = AcceptedSettings.negotiate(cluster, link, role, precedents);
-        findings.addAll(accepted.findings(link, role));
+        List<Finding> ofSettings = new ArrayList<>(accepted.findings(link, role));
+        if (LinkEndsCheck.lacksTls(link)) {
+          // The workers repeat that long message for each end.
+          ofSettings.removeIf(each -> each.text().contains(LinkKeys.CREATE_SECRET));
+        }
+        findings.addAll(ofSettings);
         if (link.pair().isDeclared()
             && role.isSource()
             && accepted.validated()

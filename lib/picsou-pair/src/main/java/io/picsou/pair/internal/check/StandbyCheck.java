@@ -3,48 +3,46 @@ package io.picsou.pair.internal.check;
 import io.picsou.pair.internal.model.EtcdConnection;
 import io.picsou.pair.internal.model.PairLink;
 import io.picsou.pair.internal.model.Side;
-import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
+import io.picsou.rsm.etcd.internal.failover.AccessControl;
 import io.picsou.rsm.etcd.internal.failover.Probes;
 import io.picsou.rsm.etcd.internal.promotion.Promotion;
 import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 
 /** Compares the etcd cluster of a link's standby with that of its primary. Changes nothing. */
 public record StandbyCheck(PairLink link, Function<Side, EtcdConnection> etcd) {
-  List<Finding> run() throws InterruptedException {
-    try {
-      List<Finding> findings = new ArrayList<>(authentication());
-      if (!reliesOnBumps() && !Promotion.mayCompact(client(link.to()))) {
-        findings.add(Finding.warning(link.to().name() + ": " + Promotion.MAY_NOT_COMPACT));
-      }
-      return findings;
-    } catch (RsmException e) {
-      return List.of(
-          Finding.unknown(
-              "%s: whether etcd is set up like that of %s (%s)"
-                  .formatted(link.to(), link.from(), e.getMessage())));
-    }
+  /** Returns why the copy would be open to clients that the primary refuses, and the remedy. */
+  public Optional<String> exposure() throws InterruptedException {
+    return accessControl(link.to()).exposes(accessControl(link.from()));
   }
 
-  /** Returns a warning if the copy is open to clients that the primary would refuse. */
-  public List<Finding> authentication() throws InterruptedException {
-    if (client(link.to()).hasAuthentication() || !client(link.from()).hasAuthentication()) {
+  private AccessControl accessControl(Side side) throws InterruptedException {
+    return new AccessControl(
+        side.name(), etcd.apply(side).config(), client(side)::hasAuthentication);
+  }
+
+  /**
+   * Warns of what would make a promotion refuse once the link has made its first copy. Once one
+   * side is bumped, each standby has to be, so {@code start} then recommends the next bump itself.
+   */
+  public List<Finding> beforeFirstCopy() throws InterruptedException {
+    RevisionGap gap =
+        new RevisionGap(Probes.revision(client(link.from())), Probes.revision(client(link.to())));
+    if (Math.max(gap.source(), gap.standby()) >= RevisionGap.BUMP) {
       return List.of();
     }
-    return List.of(
-        Finding.warning(
-            ("%s: etcd has authentication disabled, unlike that of %s, so every client that can connect may"
-                    + " read and change the keys there. Create the users, and run `etcdctl auth enable`.")
-                .formatted(link.to(), link.from())));
-  }
-
-  /** Once one side is bumped, each standby has to be, and a bump replaces the compaction. */
-  private boolean reliesOnBumps() throws InterruptedException {
-    return Math.max(Probes.revision(client(link.from())), Probes.revision(client(link.to())))
-        >= RevisionGap.BUMP;
+    if (!gap.isClosable()) {
+      return List.of(Finding.warning("%s: as a standby, %s".formatted(link.to(), gap.warning())));
+    }
+    return Promotion.mayCompact(client(link.to()))
+        ? List.of()
+        : List.of(
+            Finding.warning(
+                "%s: a promotion would need --skip compaction. %s"
+                    .formatted(link.to(), Promotion.MAY_NOT_COMPACT)));
   }
 
   private KvClient client(Side side) throws InterruptedException {

@@ -2,6 +2,7 @@ package io.picsou.pair.internal.control;
 
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.pair.internal.check.MemberCheck;
+import io.picsou.pair.internal.check.StandbyCheck;
 import io.picsou.pair.internal.model.ConnectorRole;
 import io.picsou.pair.internal.model.PairLink;
 import io.picsou.pair.internal.model.Side;
@@ -79,6 +80,13 @@ final class ConnectorReplication implements Replication {
   @Override
   public void checkPlan(Request request, List<Step> steps) throws InterruptedException {
     created = null;
+    if (request instanceof Request.Replicate) {
+      Optional<String> leak = new StandbyCheck(wanted, session::etcd).exposure();
+      if (leak.isPresent()) {
+        throw RsmException.fatal(
+            "Replication from %s was not started: %s".formatted(wanted, leak.get()));
+      }
+    }
     if (steps.isEmpty()) {
       return;
     }
@@ -176,6 +184,12 @@ final class ConnectorReplication implements Replication {
     }
     workers.refuseTakenResources(direction);
     workers.validate(direction);
+    if (reader == Step.Side.TARGET) {
+      new StandbyCheck(direction, session::etcd)
+          .exposure()
+          .ifPresent(
+              leak -> session.say("warning: The switch will not reverse replication: " + leak));
+    }
     if (reader == Step.Side.TARGET
         && session.mayChange()
         && !wanted.pair().isDeclared()

@@ -1,5 +1,7 @@
 package io.picsou.pair.internal.control;
 
+import io.picsou.pair.internal.check.Finding;
+import io.picsou.pair.internal.check.StandbyCheck;
 import io.picsou.pair.internal.model.ConnectCluster;
 import io.picsou.pair.internal.model.ConnectorRole;
 import io.picsou.pair.internal.model.EtcdConnection;
@@ -17,6 +19,7 @@ import io.picsou.rsm.etcd.internal.client.LeaseClient;
 import io.picsou.rsm.etcd.internal.failover.Executor;
 import io.picsou.rsm.etcd.internal.failover.LogSource;
 import io.picsou.rsm.etcd.internal.failover.Operator;
+import io.picsou.rsm.etcd.internal.failover.PromotionForecast;
 import io.picsou.rsm.etcd.internal.failover.RepairStore;
 import io.picsou.rsm.etcd.internal.failover.Replication;
 import io.picsou.rsm.etcd.internal.failover.RescueFile;
@@ -266,6 +269,28 @@ public final class PairSession implements Operator, AutoCloseable {
         end.addresses(),
         scope,
         direction.pair().log(pair.other(side)));
+  }
+
+  /**
+   * Returns what endangers the standby of a direction without stopping replication: an error if
+   * strangers can read it, and a warning for each reason to refuse its promotion.
+   */
+  public List<Finding> checkStandby(PairLink direction) throws InterruptedException {
+    List<Finding> findings = new ArrayList<>();
+    try {
+      PromotionForecast.of(standby(logNames.current(direction, /* sourceIsLost= */ true)))
+          .forEach(text -> findings.add(new Finding(Finding.Level.WARNING, text)));
+      new StandbyCheck(direction, this::etcd)
+          .exposure()
+          .ifPresent(text -> findings.add(new Finding(Finding.Level.ERROR, text)));
+    } catch (RsmException e) {
+      findings.add(
+          new Finding(
+              Finding.Level.UNKNOWN,
+              "Cannot tell whether %s is safe and ready for a promotion: %s"
+                  .formatted(direction.to(), e.getMessage())));
+    }
+    return findings;
   }
 
   LogSource primary(PairLink link) throws InterruptedException {

@@ -14,6 +14,7 @@ import io.picsou.rsm.etcd.internal.planner.Step.Side;
 import io.picsou.rsm.etcd.internal.promotion.Ownership;
 import io.picsou.rsm.etcd.internal.promotion.OwnershipLostException;
 import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
+import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -130,7 +131,7 @@ public final class Executor {
           .operator()
           .say(
               ("Next, bump the revision of %s by %d, as docs/install.md#bump-a-standby describes."
-                      + " Until then, watches would miss events after a failover to %1$s."
+                      + " Until then, a failover to %1$s needs --skip revision, because watches would miss events."
                       + " A bump restores the whole cluster, so make it only if no client writes any key to %1$s.")
                   .formatted(target().name(), gap.bump()));
     }
@@ -202,6 +203,13 @@ public final class Executor {
     if (steps.contains(new Step.FinishPromotion())) {
       context.promotionCheck().check(request, observer.last().target());
     }
+    checkDemoted(steps);
+  }
+
+  private void checkDemoted(List<Step> steps) {
+    if (steps.contains(new Step.Confirm()) && observer.last().target().role() == Role.DEMOTED) {
+      context.promotionCheck().checkDemoted();
+    }
   }
 
   /**
@@ -222,6 +230,7 @@ public final class Executor {
     if (steps.contains(new Step.FinishPromotion())) {
       context.promotionCheck().report(request, observed.target());
     }
+    checkDemoted(steps);
     for (Step step : steps) {
       describe(request, step);
     }

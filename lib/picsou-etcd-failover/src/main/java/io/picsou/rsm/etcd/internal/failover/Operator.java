@@ -47,6 +47,11 @@ public interface Operator extends ProgressListener {
     return new Promotion(Set.of());
   }
 
+  /** Returns whether the command applies the entries in a sink's topic before it fences it. */
+  default boolean drainsTopics() {
+    return true;
+  }
+
   /** Returns the command that replicates one site to another. */
   default String replicateCommand(Site from, Site to) {
     if (!from.scope().isSameAs(Scope.ofPrefix(from.scope().prefix()))) {
@@ -111,6 +116,6 @@ public interface Operator extends ProgressListener {
 
   /** Returns text as one word of a shell command, in quotes if it needs them. */
   static String word(String text) {
-    return text.matches("[\\w./-]+") ? text : quoted(text);
+    return text.matches("[\\w./:,-]+") ? text : quoted(text);
   }
 }

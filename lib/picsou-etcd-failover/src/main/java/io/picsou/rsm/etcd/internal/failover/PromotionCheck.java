@@ -5,7 +5,10 @@ import io.picsou.rsm.etcd.internal.planner.Checkpoint;
 import io.picsou.rsm.etcd.internal.planner.ClusterState;
 import io.picsou.rsm.etcd.internal.planner.Observation;
 import io.picsou.rsm.etcd.internal.planner.Request;
+import io.picsou.rsm.etcd.internal.promotion.Objection;
 import io.picsou.rsm.etcd.internal.promotion.Promotion;
+import io.picsou.rsm.etcd.internal.promotion.PromotionRefusedException;
+import io.picsou.rsm.etcd.internal.promotion.Skip;
 import io.picsou.rsm.etcd.internal.promotion.Standby;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
@@ -46,11 +49,45 @@ final class PromotionCheck {
   void check(Request request, ClusterState state) throws InterruptedException {
     if (state.checkpoint() == null || state.checkpoint().position() != checkedPosition) {
       Standby standby = standby(request, state);
-      List<String> warnings = promotion.check(standby);
+      List<String> warnings = promotion.check(standby, undrained(request, state));
       if (checkedPosition == UNCHECKED) {
         warnings.forEach(operator::say);
       }
       checkedPosition = standby.checkpoint();
+    }
+  }
+
+  /** The fence would discard the entries that have reached the topic of a sink. */
+  private Objection[] undrained(Request request, ClusterState state) {
+    if (!(request instanceof Request.PromoteLost)
+        || target.isMirror()
+        || state.checkpoint() == null
+        || operator.drainsTopics()
+        || promotion.skips(Skip.DRAIN)) {
+      return new Objection[0];
+    }
+    String remedy =
+        state.checkpoint().link().isManaged()
+            ? "To apply them first, use picsou connect failover --lost."
+            : "Wait until the sink's consumer group has no lag.";
+    return new Objection[] {
+      Objection.of(
+          "This command drains no Kafka topic, so it could discard writes that have arrived. "
+              + remedy,
+          Skip.DRAIN)
+    };
+  }
+
+  /** Fails unless the operator accepts that a demoted primary is promoted just as it is. */
+  void checkDemoted() {
+    if (!promotion.skips(Skip.REVISION)) {
+      throw new PromotionRefusedException(
+          List.of(
+              Objection.of(
+                  ("%s has none of the writes to its successor, and keeps its lower revision, so"
+                          + " clients that resume a watch would miss events without an error.")
+                      .formatted(target.name()),
+                  Skip.REVISION)));
     }
   }
 
@@ -63,7 +100,7 @@ final class PromotionCheck {
   void report(Request request, ClusterState state) throws InterruptedException {
     Standby standby = standby(request, state);
     describeCopyAge(request, standby).ifPresent(operator::say);
-    promotion.report(standby, operator::say);
+    promotion.report(standby, operator::say, undrained(request, state));
   }
 
   /** Says which writes a promotion without the primary can lose. It needs only the target. */
@@ -92,14 +129,32 @@ final class PromotionCheck {
     // In a switch from a standby, the cluster that clients have used is lost as well.
     boolean planned =
         request instanceof Request.Switch && !observed.source().followsOtherThan(observed.target());
+    return standby(
+        target,
+        checkpointKey,
+        position,
+        revision,
+        planned ? RoleStore.header(observer.reachableSource()).getRevision() : 0,
+        planned ? 0 : Math.max(revision, observed.highestSourceRevision()));
+  }
+
+  /** Describes a site. The other parameters are those of {@link Standby}. */
+  static Standby standby(
+      Site target,
+      ByteString checkpointKey,
+      long position,
+      long revision,
+      long sourceRevision,
+      long seenRevision)
+      throws InterruptedException {
     return new Standby(
         target.config(),
         checkpointKey,
         target.replicatedKeys(),
         position,
         revision,
-        planned ? RoleStore.header(observer.reachableSource()).getRevision() : 0,
-        planned ? 0 : Math.max(revision, observed.highestSourceRevision()),
+        sourceRevision,
+        seenRevision,
         // Only a scan can tell the standby's own keys from the others.
         OwnKeys.areListed(target, checkpointKey) ? 0 : target.readFloor(),
         OwnKeys.read(target, checkpointKey));

@@ -35,11 +35,10 @@ import java.util.function.LongPredicate;
  * One instance serves all ranges of a command, because they share the quota. Not thread-safe.
  */
 public final class Promotion {
-  /** The warning for a user who may not compact the standby. */
+  /** The objection to a user who may not compact the standby. */
   public static final String MAY_NOT_COMPACT =
-      "This user may not compact the standby. After a promotion, and before clients connect, run"
-          + " `etcdctl compact REVISION` there as root, with the revision that the promotion prints."
-          + " Otherwise clients that resume a watch miss changes without an error.";
+      "This user may not compact the standby, so clients that resume a watch would miss changes"
+          + " without an error. Promote as root, or bump the standby.";
 
   /** A request is retried for at least this long. */
   static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -81,7 +80,7 @@ public final class Promotion {
   /** The thread of {@link #prefetch}, or null. Nothing else uses an index until it has ended. */
   private Thread prefetcher;
 
-  /** What {@link #readAhead} has found in those ranges. */
+  /** What {@link #readOnce} has found in those ranges. */
   private final Map<ByteString, PlainKeys> plainKeys = new HashMap<>();
 
   /** The ranges for which {@link #renewEarlierLeases} has found an interrupted attempt. */
@@ -168,17 +167,31 @@ public final class Promotion {
    * Checks that the standby allows the promotion of a range. It changes no key, but renews the
    * leases of an interrupted attempt until {@link #stopRenewing}.
    *
+   * @param known the objections that the caller has found
    * @return the warnings for the operator
-   * @throws RsmException if it does not, with a message that names the ways forward
+   * @throws PromotionRefusedException if it does not, with a message that names the ways forward
    */
-  public List<String> check(Standby standby) throws InterruptedException {
+  public List<String> check(Standby standby, Objection... known) throws InterruptedException {
     try (KvClient etcd = new KvClient(standby.config(), timeout)) {
       awaitPrefetch();
       renewEarlierLeases(etcd, standby);
       PromotionPlan plan = plan(etcd, standby, revision -> false);
-      check(standby, plan);
+      PlainKeys plain = ClientHazards.promisesModRevisions(plan) ? readOnce(standby, plan) : null;
+      check(standby, plan, plain, known);
       return plan.warnings();
     }
+  }
+
+  /** Returns the keys without a lease as they were at the first call, unless none is outdated. */
+  private PlainKeys readOnce(Standby standby, PromotionPlan plan) throws InterruptedException {
+    PlainKeys known = plan.knownPlainKeys(null, 0);
+    if (known != null) {
+      return known;
+    }
+    if (!plainKeys.containsKey(standby.checkpointKey())) {
+      plainKeys.put(standby.checkpointKey(), plan.readPlainKeys(plan.revision().gap().standby()));
+    }
+    return plainKeys.get(standby.checkpointKey());
   }
 
   /**
@@ -187,10 +200,7 @@ public final class Promotion {
    */
   public void readAhead(Standby standby) throws InterruptedException {
     try (KvClient etcd = new KvClient(standby.config(), timeout)) {
-      PromotionPlan plan = plan(etcd, standby, revision -> false);
-      if (plan.knownPlainKeys(null, 0) == null && !plainKeys.containsKey(standby.checkpointKey())) {
-        plainKeys.put(standby.checkpointKey(), plan.readPlainKeys(plan.revision().gap().standby()));
-      }
+      readOnce(standby, plan(etcd, standby, revision -> false));
     }
   }
 
@@ -244,8 +254,9 @@ public final class Promotion {
     return index;
   }
 
-  private void check(Standby standby, PromotionPlan plan) throws InterruptedException {
-    plan.check(ofOtherRanges(leaseBytes, standby));
+  private void check(Standby standby, PromotionPlan plan, PlainKeys plain, Objection... known)
+      throws InterruptedException {
+    plan.check(plain, ofOtherRanges(leaseBytes, standby), List.of(known));
     leaseBytes.put(standby.checkpointKey(), plan.leaseGrowth());
   }
 
@@ -258,7 +269,8 @@ public final class Promotion {
    * Describes for the operator what a promotion would find and do now, and then fails if {@link
    * #check} would. It changes nothing.
    */
-  public void report(Standby standby, Consumer<String> out) throws InterruptedException {
+  public void report(Standby standby, Consumer<String> out, Objection... known)
+      throws InterruptedException {
     try (KvClient etcd = new KvClient(standby.config(), timeout)) {
       long start = System.nanoTime();
       PromotionPlan plan = plan(etcd, standby, revision -> false);
@@ -271,16 +283,16 @@ public final class Promotion {
       out.accept(Readiness.lag(standby, plan.revision()));
       out.accept(Readiness.gap(plan.revision(), compacts));
       Readiness.leases(plan, "A promotion restores").forEach(out);
-      PlainKeys known = plan.knownPlainKeys(null, 0);
+      PlainKeys unread = plan.knownPlainKeys(null, 0);
       start = System.nanoTime();
-      PlainKeys plain = known == null ? plan.readPlainKeys(0) : known;
+      PlainKeys plain = unread == null ? plan.readPlainKeys(0) : unread;
       Duration scan = Duration.ofNanos(System.nanoTime() - start);
       long reserved = ofOtherRanges(leaseBytes, standby) + ofOtherRanges(rewriteBytes, standby);
       String obstacle = plan.rewriteObstacle(plain, reserved);
       long rewritten = obstacle == null ? plain.outdated().size() : 0;
       long growth = obstacle == null ? plain.growth() : 0;
       rewriteBytes.put(standby.checkpointKey(), growth);
-      if (obstacle != null) {
+      if (obstacle != null && !ClientHazards.promisesModRevisions(plan)) {
         out.accept(Readiness.staleComparisons(obstacle));
       } else if (rewritten > 0) {
         out.accept(Readiness.rewrite("A promotion writes", rewritten, plan.revision()));
@@ -302,7 +314,7 @@ public final class Promotion {
           .forEach(out);
       Readiness.ownKeys(plain).ifPresent(out);
       plan.warnings().forEach(out);
-      check(standby, plan);
+      check(standby, plan, plain, known);
     }
   }
 
@@ -324,20 +336,25 @@ public final class Promotion {
       KeyValue checkpoint = etcd.get("reading the fence", standby.checkpointKey(), 0);
       long fence = Fence.isFence(checkpoint.getValue()) ? checkpoint.getModRevision() : 0;
       PromotionPlan plan = plan(etcd, standby, each -> each == fence || each == owner.acquiredAt());
-      check(standby, plan);
+      check(standby, plan, null);
       LeaseKeeper leases = keeper(standby.config());
       long reserved = ofOtherRanges(leaseBytes, standby);
       if (new ExpiredKeys(etcd, owner, standby, plan)
           .recover(leases, plan.spareBytes(reserved), progress, out)) {
 
         plan = plan(etcd, standby, each -> false);
-        check(standby, plan);
+        check(standby, plan, null);
       }
       indexes.remove(standby.checkpointKey());
       index = null;
       Verification verification = new Verification(etcd, standby, owner, plan, progress);
       PlainKeys known = plan.knownPlainKeys(plainKeys.remove(standby.checkpointKey()), reserved);
       PlainKeys plain = verification.begin(checkpoint, known);
+      String obstacle = plan.rewriteObstacle(plain, reserved);
+      if (obstacle != null) {
+        // The keys may have grown since the check before the fence.
+        refuseUnlessAccepted(plan, obstacle);
+      }
       RevisionPlan revision = plan.revision();
       if (revision.writes() > 0) {
         raiseRevision(owner, standby, revision, out);
@@ -348,7 +365,7 @@ public final class Promotion {
       if (revision.mayGoBackwards()) {
         out.accept(Readiness.MAY_GO_BACKWARDS);
       }
-      long growth = rewrite(owner, standby, plan, plain, out);
+      long growth = rewrite(owner, plan, plain, obstacle, out);
       Readiness.ownKeys(plain).ifPresent(out);
       boolean mayUseBulk = attempts.add(standby.checkpointKey(), 1) < ATTEMPTS_IN_BULK;
       LargeLeases large =
@@ -437,21 +454,30 @@ public final class Promotion {
 
   /** Returns how much that makes the database grow. */
   private long rewrite(
-      Ownership owner, Standby standby, PromotionPlan plan, PlainKeys plain, Consumer<String> out)
+      Ownership owner, PromotionPlan plan, PlainKeys plain, String obstacle, Consumer<String> out)
       throws InterruptedException {
-    String obstacle = plan.rewriteObstacle(plain, ofOtherRanges(leaseBytes, standby));
     int keys = plain.outdated().size();
     if (obstacle != null) {
       out.accept(Readiness.staleComparisons(obstacle));
     } else if (keys > 0) {
       out.accept("  mod revisions are too low in " + count(keys, "key"));
       boolean isAllowed = KeyRewriter.run(owner, plan.limits(), plain.outdated(), progress);
+      if (!isAllowed) {
+        refuseUnlessAccepted(plan, KeyRewriter.DENIED);
+      }
       out.accept(
           isAllowed
               ? Readiness.rewrite("Wrote", keys, plan.revision())
               : Readiness.staleComparisons(KeyRewriter.DENIED));
     }
     return obstacle == null ? plain.growth() : 0;
+  }
+
+  private static void refuseUnlessAccepted(PromotionPlan plan, String rewriteObstacle) {
+    if (ClientHazards.promisesModRevisions(plan)) {
+      throw new PromotionRefusedException(
+          List.of(ClientHazards.staleModRevisions(rewriteObstacle)));
+    }
   }
 
   /** Returns false if a compaction is needed, but the operator has to make it. */

@@ -5,7 +5,6 @@ import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RangeResponse;
-import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.promotion.PlainKeys.Outdated;
@@ -111,6 +110,10 @@ final class PromotionPlan {
   /** Returns how many keys get no lease, because the operator has chosen so. */
   int keysLeftWithoutLease() {
     return recorded.keys().size() - leases.keys().size();
+  }
+
+  Standby standby() {
+    return standby;
   }
 
   RevisionPlan revision() {
@@ -246,65 +249,57 @@ final class PromotionPlan {
   }
 
   /**
-   * Fails if the standby does not allow the promotion. The message has all reasons, each with the
-   * ways forward.
+   * Fails if the standby does not allow the promotion, or if its clients would be misled. The
+   * message has all reasons, each with the ways forward.
    *
+   * @param plain the keys without a lease, or null if they have not been read
    * @param reserved the bytes that the promotions of other ranges need
+   * @param known the objections that the caller has found
+   * @throws PromotionRefusedException if there is any objection
    */
-  void check(long reserved) throws InterruptedException {
-    List<String> objections = new ArrayList<>();
+  void check(PlainKeys plain, long reserved, List<Objection> known) throws InterruptedException {
+    List<Objection> objections = new ArrayList<>(known);
     long needed = reserved + revisionGrowth() + leaseGrowth();
     if (!storage.alarms().isEmpty()) {
-      objections.add(alarms());
+      objections.add(Objection.of(alarms()));
     } else if (needed > storage.room() && !skipped.contains(Skip.QUOTA)) {
       objections.add(lackOfSpace(needed, reserved));
     } else if (!mayWrite(Lists.transform(leases.keys(), LeasedKey::key))) {
       objections.add(
-          "This user may not write the keys that have a lease. Repeat the command as a user who"
-              + " may write all replicated keys.");
+          Objection.of(
+              "This user may not write the keys that have a lease. Repeat the command as a user who"
+                  + " may write all replicated keys."));
     }
     if (!limits.hasEnoughOps()) {
       objections.add(
-          "Its --max-txn-ops is too low. Restart its members with at least %d."
-              .formatted(RequestLimits.MIN_OPS));
+          Objection.of(
+              "Its --max-txn-ops is too low. Restart its members with at least %d."
+                  .formatted(RequestLimits.MIN_OPS)));
     }
     checkLargestKey(objections);
-
-    if (!objections.isEmpty()) {
-      long deleted = leases.keys().stream().filter(LeasedKey::isDeleted).count();
-      if (deleted > 0) {
-        objections.add(
+    objections.addAll(ClientHazards.of(this, plain, reserved));
+    if (objections.isEmpty()) {
+      return;
+    }
+    long deleted = leases.keys().stream().filter(LeasedKey::isDeleted).count();
+    throw deleted == 0
+        ? new PromotionRefusedException(objections)
+        : new PromotionRefusedException(
+            objections,
             String.format(
                 Locale.ROOT,
                 "An interrupted promotion has saved and deleted %,d keys. They are missing until it is finished.",
                 deleted));
-      }
-      String separator = System.lineSeparator();
-      throw RsmException.fatal(
-          "The standby cannot be promoted as it is."
-              + separator
-              + String.join(separator, objections));
-    }
   }
 
   /** Returns what the operator has to do, because the promotion cannot. */
-  List<String> warnings() throws InterruptedException {
+  List<String> warnings() {
     List<String> warnings = new ArrayList<>();
     if (storage.hidesAlarms()) {
       warnings.add(
           "warning: This user may not list the alarms of the standby. Run `etcdctl alarm list` there as root, because a promotion fails during an alarm.");
     }
-    if (!skips(Skip.COMPACTION) && !compaction().isAllowed() && !compaction().isUnnecessary()) {
-      warnings.add("warning: " + Promotion.MAY_NOT_COMPACT);
-    }
-    if (revision.isReachable() && standby.seenRevision() > revision.gap().source()) {
-      warnings.add(
-          String.format(
-              Locale.ROOT,
-              "warning: The old primary has reached revision %,d, which is too far ahead to reach by"
-                  + " writing. After the promotion, restart all clients that watch or cache revisions.",
-              standby.seenRevision()));
-    } else if (revision.mayGoBackwards()) {
+    if (revision.mayGoBackwards()) {
       warnings.add(Readiness.MAY_GO_BACKWARDS);
     }
     return warnings;
@@ -322,7 +317,7 @@ final class PromotionPlan {
         .formatted(String.join(" and ", storage.alarms()));
   }
 
-  private String lackOfSpace(long needed, long reserved) {
+  private Objection lackOfSpace(long needed, long reserved) {
     String text =
         ("The promotion needs about %s, but its quota of %s leaves room for %s. Run `etcdctl"
                 + " compact` and `etcdctl defrag`, or raise its --quota-backend-bytes.")
@@ -331,8 +326,8 @@ final class PromotionPlan {
     return SPACE_SAVERS.stream()
         .filter(moreSkips -> reserved + growthWithout(moreSkips) <= storage.room())
         .findFirst()
-        .map(moreSkips -> text + " " + Skip.advice(moreSkips))
-        .orElse(text);
+        .map(moreSkips -> new Objection(text, moreSkips))
+        .orElse(Objection.of(text));
   }
 
   private long growthWithout(List<Skip> moreSkips) {
@@ -342,15 +337,17 @@ final class PromotionPlan {
         + (all.contains(Skip.REVISION) ? 0 : revisionGrowth());
   }
 
-  private void checkLargestKey(List<String> objections) throws InterruptedException {
+  private void checkLargestKey(List<Objection> objections) throws InterruptedException {
     LeasedKey largest =
         order.toDelete().stream()
             .max(Comparator.comparingInt(key -> LeaseRestorer.size(records, key)))
             .orElse(null);
     if (largest != null && !limits.fits(LeaseRestorer.size(records, largest))) {
       objections.add(
-          "The key %s is too large to be created again. Raise its --max-request-bytes. %s"
-              .formatted(KeyText.of(largest.key()), Skip.ORDER.advice()));
+          Objection.of(
+              "The key %s is too large to be created again. Raise its --max-request-bytes."
+                  .formatted(KeyText.of(largest.key())),
+              Skip.ORDER));
     }
   }
 

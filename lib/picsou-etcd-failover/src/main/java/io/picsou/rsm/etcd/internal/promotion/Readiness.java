@@ -54,8 +54,7 @@ final class Readiness {
     }
     if (!plan.revision().hasLeases() && leases.keys().isEmpty()) {
       return List.of(
-          "Leases are not replicated, so keys that had a lease at the source never expire. They need"
-              + " this release of picsou mirror, or etcd.leases=true at the source connectors.");
+          "Leases are not replicated, so keys that had a lease at the source never expire.");
     }
     List<String> lines = new ArrayList<>();
     if (!leases.keys().isEmpty()) {

@@ -7,11 +7,13 @@ import java.util.stream.Collectors;
 /** A part of a promotion that the operator may leave out, by the option {@code --skip}. */
 public enum Skip {
   /** Applying the entries that are still in Kafka, which needs the workers. */
-  DRAIN("Entries that are still in Kafka are then lost."),
+  DRAIN(
+      "Entries that are still in Kafka are then lost. Unless the standby was bumped, also restart all clients that watch or cache revisions."),
   /** Restoring the creation order of leased keys. */
   ORDER("Locks and elections may then change their order."),
   /** Attaching keys to leases. */
-  LEASES("Keys that had a lease then never expire, so delete old locks and sessions yourself."),
+  LEASES(
+      "Keys that had a lease then never expire, so delete old locks and sessions yourself, and restart all clients that cache mod revisions."),
   /** Raising the revision. */
   REVISION("Then restart all clients that watch or cache revisions."),
   /** Writing the keys again after the revision is raised. */

@@ -65,7 +65,8 @@ public record RevisionGap(long source, long standby) {
     return String.format(
         Locale.ROOT,
         "the target's revision is %,d below the source's, and promotion closes a gap of at most %,d."
-            + " After a failover, watches would miss events without an error. To prevent that, %s",
+            + " Watches would miss events without an error, so a promotion would need --skip revision."
+            + " To prevent that, %s",
         size(),
         MAX_CLOSABLE,
         bumpAdvice());

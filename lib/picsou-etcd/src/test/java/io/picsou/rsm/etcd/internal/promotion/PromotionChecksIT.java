@@ -17,6 +17,7 @@ import io.picsou.rsm.etcd.Etcdctl;
 import io.picsou.rsm.etcd.TestCertificate;
 import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.client.MemberMetrics;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.readiness.StatusPoller;
 import io.picsou.rsm.etcd.internal.readiness.Storage;
 import io.picsou.rsm.etcd.internal.records.Fence;
@@ -61,6 +62,14 @@ class PromotionChecksIT {
   private void start(String... flags) {
     cluster = EtcdCluster.start(directory.resolve("standby"), 1, flags);
     client = cluster.client(0);
+    for (String prefix : List.of(APP, "other/")) {
+      recordThatLeasesAreReplicated(standby(prefix, Map.of()), SourceFact.REVISION, 1);
+    }
+  }
+
+  private void recordThatLeasesAreReplicated(Standby standby, SourceFact fact, long value) {
+    client.put(
+        standby.leaseKeys().fact(fact).toStringUtf8(), SourceFact.encode(value).toStringUtf8());
   }
 
   private void addGuest(List<String> written, List<String> read) {
@@ -283,13 +292,9 @@ class PromotionChecksIT {
       denied = catchThrowable(() -> guest.compact(2)) != null;
     }
     if (denied) {
-      assertThat(Pair.readiness(standby)).contains("warning: " + Promotion.MAY_NOT_COMPACT);
-      assertThat(new Promotion(Set.of()).check(standby))
-          .containsExactly("warning: " + Promotion.MAY_NOT_COMPACT);
-      assertPromotes(standby);
-      assertThat(output).last().asString().contains("run `etcdctl compact", "as root");
+      assertRefused(standby, Promotion.MAY_NOT_COMPACT, "--skip compaction");
       assertPromotes(standby, Skip.COMPACTION);
-      assertThat(output).anyMatch(line -> line.contains("run `etcdctl compact"));
+      assertThat(output).last().asString().contains("run `etcdctl compact", "as root");
       client.compact(client.revision());
     }
     assertPromotes(standby);
@@ -340,15 +345,38 @@ class PromotionChecksIT {
   }
 
   @Test
-  void withoutRoomToWriteTheKeysAgainBothRunsWarn() throws Exception {
+  void withoutRoomToWriteTheKeysAgainAPromotionMustSkipThat() throws Exception {
     start(QUOTA + (6 << 20));
     addPlain(35, 100_000);
     storage();
-    List<String> warnings =
-        Pair.readiness(standby()).stream().filter(line -> line.startsWith("warning")).toList();
-    assertThat(warnings).singleElement().asString().contains("not guaranteed", "quota");
-    assertPromotes(standby());
-    assertThat(output).containsAll(warnings);
+    assertRefused(standby(), "mod revision", "quota", "--skip rewrite");
+    assertPromotes(standby(), Skip.REWRITE);
+    assertThat(output).anyMatch(line -> line.contains("not guaranteed"));
+  }
+
+  @Test
+  void aGapThatWritesCannotCloseIsRefusedUnlessTheRevisionStays() throws Exception {
+    start();
+    addPlain(1, 1);
+    Standby near = standby();
+    Standby far = new Standby(near.config(), near.checkpointKey(), near.scope(), 1, 1_000_000);
+    assertRefused(far, "--bump-revision", "--skip revision");
+    assertPromotes(far, Skip.REVISION);
+  }
+
+  @Test
+  void oneOptionOvercomesAllObjections() throws Exception {
+    start();
+    addPlain(1, 1);
+    client.delete(standby().leaseKeys().fact(SourceFact.REVISION).toStringUtf8());
+    Standby near = standby();
+    assertRefused(near, "leases were not replicated", "--skip leases");
+    Standby far = new Standby(near.config(), near.checkpointKey(), near.scope(), 1, 1_000_000);
+    assertThatThrownBy(() -> Pair.readiness(far))
+        .isInstanceOfSatisfying(
+            PromotionRefusedException.class,
+            refusal -> assertThat(refusal.skipOption()).hasValue("leases,revision"));
+    assertPromotes(far, Skip.LEASES, Skip.REVISION);
   }
 
   private static Consumer<String> when(String prefix, Runnable action) {
@@ -397,7 +425,7 @@ class PromotionChecksIT {
           .hasMessageContainingAll(finding, "--skip verification");
     }
     assertThat(Pair.prepareClients(standby(), output::add, Skip.VERIFICATION)).isTrue();
-    assertThat(client.content("picsou/mirror/picsou/")).isEmpty();
+    assertThat(client.content("picsou/mirror/picsou/").values()).containsOnly("v1 1");
   }
 
   @Test
@@ -472,6 +500,7 @@ class PromotionChecksIT {
             0,
             0,
             key -> false);
+    recordThatLeasesAreReplicated(sink, SourceFact.SHIFT, 0);
     assertThat(Pair.readiness(sink)).doesNotContain(Readiness.MAY_GO_BACKWARDS);
     assertThat(Pair.readiness(sink, Skip.DRAIN)).contains(Readiness.MAY_GO_BACKWARDS);
     assertThat(Pair.prepareClients(sink, output::add, Skip.DRAIN)).isFalse();
@@ -513,7 +542,7 @@ class PromotionChecksIT {
   }
 
   @Test
-  void theLastKnownRevisionOfALostSourceIsExceededOrReported() throws Exception {
+  void theLastKnownRevisionOfALostSourceIsExceededOrRefused() throws Exception {
     start();
     addPlain(1, 1);
     Standby plain = standby();
@@ -541,8 +570,7 @@ class PromotionChecksIT {
             9_000_000,
             0,
             key -> false);
-    assertThat(Pair.readiness(far))
-        .anyMatch(line -> line.contains("empty writes"))
-        .anyMatch(line -> line.contains("9,000,000") && line.contains("restart"));
+    assertRefused(far, "9,000,000", "--skip revision");
+    assertPromotes(far, Skip.REVISION);
   }
 }

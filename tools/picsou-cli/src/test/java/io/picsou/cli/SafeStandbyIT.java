@@ -1,0 +1,106 @@
+package io.picsou.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.rsm.etcd.TestCertificate;
+import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
+import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/**
+ * A mirror's standby neither exposes its primary's keys, nor misleads clients after a promotion.
+ */
+class SafeStandbyIT extends TwoClustersFixture {
+  private static final String ROOT = "root:secret";
+
+  @BeforeEach
+  void write() {
+    clientA.put("/password", "hunter2");
+  }
+
+  private String mirror(int exitCode, String from, String to, String... options) {
+    List<String> all = new ArrayList<>(List.of("mirror", from, to, "--until-synced"));
+    all.add("--rescue-dir=" + directory);
+    all.addAll(List.of(options));
+    return picsou(exitCode, all.toArray(String[]::new));
+  }
+
+  @Test
+  void aPrimaryWithALoginIsCopiedOnlyIntoAStandbyWithOne() {
+    Etcdctl.enableAuthentication(clusterA);
+    assertThat(mirror(1, a, b, "--user", ROOT)).contains("authentication disabled", "auth enable");
+    assertThat(mirror(1, a, b, "--user", ROOT, "--dry-run")).contains("auth enable");
+    assertThat(clientB.content("")).isEmpty();
+
+    Etcdctl.enableAuthentication(clusterB);
+    mirror(0, a, b, "--user", ROOT, "--dest-user", ROOT);
+  }
+
+  @Test
+  @Tag("slow")
+  void aClientCertificateProtectsAClusterToo() {
+    TestCertificate certificate = TestCertificate.renew(directory);
+    try (EtcdCluster secured =
+        EtcdCluster.start(directory.resolve("c"), 1, certificate.settings(), certificate.flags())) {
+      Etcdctl.enableAuthentication(clusterA);
+      List<String> login = new ArrayList<>(List.of("--user", ROOT));
+      login.addAll(options("--dest-", certificate));
+      mirror(0, a, secured.endpoints(), login.toArray(String[]::new));
+      assertThat(
+              mirror(1, secured.endpoints(), b, options("--", certificate).toArray(String[]::new)))
+          .contains("takes a client certificate");
+    }
+  }
+
+  private static List<String> options(String prefix, TestCertificate certificate) {
+    Map<String, String> settings = certificate.settings();
+    return List.of(
+        prefix + "cacert=" + settings.get(EtcdConfig.SSL_CA),
+        prefix + "cert=" + settings.get(EtcdConfig.SSL_CERTIFICATE),
+        prefix + "key=" + settings.get(EtcdConfig.SSL_KEY));
+  }
+
+  @Test
+  @Tag("slow")
+  void anOpenStandbyIsStillPromotedWithTheLastWrites() {
+    mirror(0, a, b);
+    clientA.put("/last", "1");
+    Etcdctl.enableAuthentication(clusterA);
+    picsou(0, "promote", b, "--source", a, "--user", ROOT);
+    assertThat(clientB.content("/")).containsKey("/last");
+  }
+
+  @Test
+  void theCheckReportsInAdvanceWhatAPromotionRefuses() {
+    mirror(0, a, b);
+    assertThat(picsou(0, "mirror", a, b, "--check")).doesNotContain("would be refused");
+    LeaseKeys layout = LeaseKeys.of(EtcdClient.bytes("picsou/mirror/"), "");
+    clientB.put(layout.fact(SourceFact.REVISION).toStringUtf8(), "v1 1000000");
+    assertThat(picsou(0, "mirror", a, b, "--check"))
+        .contains("would be refused", "--skip revision");
+
+    long revision = clientB.revision();
+    String refusal = picsou(1, "promote", "--lost", b);
+    assertThat(clientB.revision()).isEqualTo(revision);
+    String advice = refusal.substring(refusal.indexOf("run: picsou ") + "run: picsou ".length());
+    assertThat(picsou(0, advice.strip().split(" ", -1))).contains("Clients may write");
+  }
+
+  @Test
+  @Tag("slow")
+  void aDemotedPrimaryKeepsItsRevisionOnlyIfTheOperatorAcceptsThat() {
+    mirror(0, a, b);
+    picsou(0, "promote", b, "--source", a);
+    assertThat(picsou(1, "promote", "--lost", a)).contains("lower revision", "--skip revision");
+    assertThat(picsou(0, "promote", "--lost", a, "--skip=revision")).contains("epoch 2");
+  }
+}
