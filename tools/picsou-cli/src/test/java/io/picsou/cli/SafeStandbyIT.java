@@ -1,11 +1,13 @@
 package io.picsou.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.rsm.etcd.LogCopy;
 import io.picsou.rsm.etcd.TestCertificate;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
@@ -93,6 +95,52 @@ class SafeStandbyIT extends TwoClustersFixture {
     assertThat(clientB.revision()).isEqualTo(revision);
     String advice = refusal.substring(refusal.indexOf("run: picsou ") + "run: picsou ".length());
     assertThat(picsou(0, advice.strip().split(" ", -1))).contains("Clients may write");
+  }
+
+  @Test
+  @Tag("slow")
+  void theEndOfAChainLacksLeasesUntilItsSourceIsPromoted() {
+    try (EtcdCluster end = EtcdCluster.start(directory.resolve("c"), 1)) {
+      String c = end.endpoints();
+      clientA.put("/lock", "held", clientA.grant(600));
+      mirror(0, a, b);
+      mirror(0, b, c);
+      assertThat(picsou(1, "promote", "--lost", c)).contains("end of a chain", "--skip leases");
+      picsou(0, "promote", "--lost", c, "--skip=leases", "--dry-run");
+
+      picsou(0, "promote", "--lost", b);
+      mirror(0, b, c);
+      assertThat(picsou(0, "promote", "--lost", c)).contains("Restored 1 lease");
+    }
+  }
+
+  @Test
+  @Tag("slow")
+  void connectorsReportTheEndOfAChainToo() {
+    try (EtcdCluster end = EtcdCluster.start(directory.resolve("c"), 1);
+        EtcdClient client = end.client(0)) {
+      String[] dryRun = {"promote", "--lost", end.endpoints(), "--skip=drain", "--dry-run"};
+      mirror(0, a, b);
+      try (LogCopy copy =
+          new LogCopy(
+                  clusterB,
+                  0,
+                  end,
+                  EtcdConfig.HEARTBEAT_INTERVAL,
+                  "1000",
+                  EtcdConfig.FORWARD_APPLIED,
+                  "true")
+              .start()) {
+        String fact = "picsou/applied/!leases/a/source/standby";
+        await().until(() -> client.content(fact).containsValue("v1 1"));
+        assertThat(picsou(1, dryRun)).contains("end of a chain", "--skip leases,revision");
+
+        picsou(0, "promote", "--lost", b, "--skip=revision");
+        await().until(() -> client.content(fact).containsValue("v1 0"));
+        picsou(0, dryRun);
+        assertThat(copy.failure()).isNull();
+      }
+    }
   }
 
   @Test

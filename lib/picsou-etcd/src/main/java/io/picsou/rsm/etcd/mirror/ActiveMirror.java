@@ -21,6 +21,7 @@ import io.picsou.rsm.etcd.internal.history.RaftSample;
 import io.picsou.rsm.etcd.internal.lease.Heartbeat;
 import io.picsou.rsm.etcd.internal.lease.KeyLease;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.readiness.ChainState;
 import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.records.RewriteRecord;
@@ -147,7 +148,7 @@ final class ActiveMirror implements AutoCloseable {
     this.synchronizer = new RangeSynchronizer(settings, context, target);
     this.gate = gate;
     this.heartbeatInterval = settings.source().config().heartbeatInterval();
-    this.chain = new ChainState(source, range);
+    this.chain = new ChainState(source, range.prefix());
     this.readiness = new MirrorReadiness(settings, context);
   }
 
@@ -165,6 +166,10 @@ final class ActiveMirror implements AutoCloseable {
         chain.load(checkpoint.revision().revision());
         if (!beginLeaseRecords()) {
           write(new ChangeSet());
+        }
+        ChangeSet role = sourceRole();
+        if (!role.isEmpty()) {
+          write(role);
         }
         follow(goal);
         return;
@@ -259,7 +264,7 @@ final class ActiveMirror implements AutoCloseable {
 
   /** Keeps the target as it is while the source has a mixture of old and new keys. */
   private void failIfSourceIncomplete() throws InterruptedException {
-    if (new ChainState(source, range).load(0).incomplete() != null) {
+    if (new ChainState(source, range.prefix()).load(0).incomplete() != null) {
       throw new SourceIncompleteException();
     }
   }
@@ -588,7 +593,7 @@ final class ActiveMirror implements AutoCloseable {
    * @param millis a time at which the source had no revision after the checkpoint's, or 0
    */
   private ChangeSet heartbeat(long millis) throws InterruptedException {
-    ChangeSet changes = new ChangeSet();
+    ChangeSet changes = sourceRole();
     boolean isComplete =
         sourceVerified && checkpoint.complete() && !checkpoint.partial() && !isSourceIncomplete();
     if (heartbeatInterval.isPresent() && isComplete && millis > 0) {
@@ -599,6 +604,20 @@ final class ActiveMirror implements AutoCloseable {
       if (time != stored && Math.abs(time - stored) >= interval) {
         changes.leases().setFact(SourceFact.TIME, time);
       }
+    }
+    return changes;
+  }
+
+  /**
+   * Returns the change that stores whether the source is a standby, if that has changed. A source
+   * that is not verified may lack its checkpoint because it was wiped.
+   */
+  private ChangeSet sourceRole() throws InterruptedException {
+    ChangeSet changes = new ChangeSet();
+    boolean isStandby = chain.summary().isStandby();
+    if (isStandby != SourceFact.isTrue(target.leases().fact(SourceFact.STANDBY))
+        && (isStandby || sourceVerified)) {
+      changes.leases().setFact(SourceFact.STANDBY, isStandby ? 1 : 0);
     }
     return changes;
   }

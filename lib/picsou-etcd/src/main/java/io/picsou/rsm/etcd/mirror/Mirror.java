@@ -11,6 +11,7 @@ import io.picsou.rsm.etcd.internal.history.HistoryGate.Raft;
 import io.picsou.rsm.etcd.internal.history.HistoryGate.Verdict;
 import io.picsou.rsm.etcd.internal.history.RaftSample;
 import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
+import io.picsou.rsm.etcd.internal.readiness.ChainState;
 import io.picsou.rsm.etcd.internal.readiness.CopyAge;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.write.ChangeSet;
@@ -166,7 +167,7 @@ public final class Mirror implements AutoCloseable {
       if (restore != null && stopsOnRestore()) {
         throw stoppedByRestore(restore);
       }
-      ByteString copy = new ChainState(source, settings.range()).load(0).incomplete();
+      ByteString copy = new ChainState(source, settings.range().prefix()).load(0).incomplete();
       if (copy != null) {
         context.log("Would wait, because " + incompleteSource(copy) + ".");
       }
@@ -300,7 +301,7 @@ public final class Mirror implements AutoCloseable {
    */
   private boolean waitedForSource(MirrorWriter writer, long goal, boolean expectsCopy)
       throws InterruptedException {
-    ChainState chain = new ChainState(source, settings.range());
+    ChainState chain = new ChainState(source, settings.range().prefix());
     ByteString copy = chain.load(0).incomplete();
     boolean missing = expectsCopy && !chain.isChain();
     if (copy == null && !missing) {

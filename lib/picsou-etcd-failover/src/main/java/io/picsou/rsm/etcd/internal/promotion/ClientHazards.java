@@ -3,6 +3,8 @@ package io.picsou.rsm.etcd.internal.promotion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Finds what would mislead etcd's clients after a promotion, without any error: a watch that gets
@@ -42,6 +44,9 @@ final class ClientHazards {
                   + " connectors, or upgrade picsou mirror.",
               Skip.LEASES));
     }
+    if (plan.revision().isSourceStandby()) {
+      ofChain(plan).ifPresent(hazards::add);
+    }
     if (plain != null && promisesModRevisions(plan)) {
       String obstacle = plan.rewriteObstacle(plain, reserved);
       if (obstacle != null) {
@@ -49,6 +54,20 @@ final class ClientHazards {
       }
     }
     return hazards;
+  }
+
+  /** Only a mirror passes on the revision of a chain's first cluster. */
+  private static Optional<Objection> ofChain(PromotionPlan plan) {
+    boolean knowsRevision = plan.standby().isMirrored();
+    List<Skip> needed =
+        (knowsRevision ? Stream.of(Skip.LEASES) : Stream.of(Skip.LEASES, Skip.REVISION))
+            .filter(part -> !plan.skips(part))
+            .toList();
+    String reason =
+        ("It is the end of a chain, so it lacks the leases%s of the first cluster. If its source is"
+                + " no longer meant to be a standby, promote that cluster, and let replication catch up.")
+            .formatted(knowsRevision ? "" : " and the revision");
+    return needed.isEmpty() ? Optional.empty() : Optional.of(new Objection(reason, needed));
   }
 
   /** Returns whether clients may keep the mod revisions that they have cached. */

@@ -16,6 +16,7 @@ import java.util.Set;
  * @param gap the revisions of the source and the standby. The source's is 0 if it is unknown
  * @param isSourceLost whether clients may have seen revisions that the standby never learned of
  * @param hasLeases whether the mirror or log records leases
+ * @param isSourceStandby whether the source is itself a standby, as in a chain
  * @param isSkipped whether the operator has chosen not to raise the revision
  * @param isUndrained whether any number of revisions may be left in Kafka
  */
@@ -24,6 +25,7 @@ record RevisionPlan(
     RevisionGap gap,
     boolean isSourceLost,
     boolean hasLeases,
+    boolean isSourceStandby,
     boolean isSkipped,
     boolean isUndrained) {
   /**
@@ -58,6 +60,7 @@ record RevisionPlan(
         new RevisionGap(source, own),
         standby.isSourceLost(),
         recorded != null,
+        SourceFact.isTrue(fact(etcd, standby, SourceFact.STANDBY)),
         skipped.contains(Skip.REVISION),
         skipped.contains(Skip.DRAIN) && !standby.isMirrored());
   }

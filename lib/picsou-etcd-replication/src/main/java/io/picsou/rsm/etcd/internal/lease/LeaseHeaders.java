@@ -65,7 +65,7 @@ public final class LeaseHeaders {
   public static boolean isHeartbeat(Header header) {
     return header.name().equals(TTLS)
         && header.value() != null
-        && new String(header.value(), US_ASCII).matches(Heartbeat.LEASE + ":[0-9]+");
+        && Heartbeat.isHeartbeat(new String(header.value(), US_ASCII));
   }
 
   /** Returns the header by which a sink translates sequence numbers into source revisions. */
@@ -122,6 +122,7 @@ public final class LeaseHeaders {
       Long heartbeat = table.remove(Heartbeat.LEASE);
       if (heartbeat != null) {
         changes.setFact(SourceFact.TIME, Heartbeat.millis(heartbeat));
+        changes.setFact(SourceFact.STANDBY, table.remove(Heartbeat.STANDBY_LEASE) == null ? 0 : 1);
       }
       table.forEach(changes::setTtl);
     }

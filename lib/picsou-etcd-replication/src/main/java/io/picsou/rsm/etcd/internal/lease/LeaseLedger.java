@@ -134,7 +134,8 @@ public final class LeaseLedger {
       planTables(attached);
       changes.facts.forEach(
           (fact, number) -> {
-            if (!number.equals(facts.get(fact))) {
+            Long absent = fact == SourceFact.STANDBY ? Long.valueOf(0) : null;
+            if (!number.equals(facts.getOrDefault(fact, absent))) {
               writes.put(layout.fact(fact), SourceFact.encode(number));
             }
           });

@@ -16,7 +16,12 @@ public enum SourceFact {
    * The standby has all writes that the source had acknowledged at this time, in milliseconds since
    * the epoch. It is 0 once heartbeats are turned off.
    */
-  TIME;
+  TIME,
+  /**
+   * 1 if the source is itself a standby, whose keys have no leases that could be replicated.
+   * Otherwise it is 0 or absent.
+   */
+  STANDBY;
 
   private static final Pattern FORM = Pattern.compile("v1 (-?[0-9]{1,18})");
 
@@ -35,6 +40,11 @@ public enum SourceFact {
   public static long revisionOf(long sequence, Long shift) {
     long revision = shift == null ? sequence + 1 : sequence - shift;
     return revision < 1 || revision >= RENUMBERED ? 0 : revision;
+  }
+
+  /** Returns the meaning of {@link #STANDBY}, which may be null. */
+  public static boolean isTrue(Long number) {
+    return number != null && number == 1;
   }
 
   /** Returns the stored form. It is never a bare number, which would be taken for a checkpoint. */

@@ -10,6 +10,7 @@ import io.picsou.rsm.etcd.internal.client.KvClient;
 import io.picsou.rsm.etcd.internal.lease.Heartbeat;
 import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
+import io.picsou.rsm.etcd.internal.readiness.ChainState;
 import io.picsou.rsm.etcd.internal.readiness.PeriodicRequest;
 import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import io.picsou.rsm.etcd.internal.request.Requests;
@@ -30,6 +31,7 @@ import java.util.function.Supplier;
 final class HeartbeatWriter implements PeriodicRequest.Job {
   private static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(5);
 
+  private final EtcdConfig config;
   private final SinkKeys keys;
   private final long intervalMillis;
 
@@ -58,6 +60,7 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
       LongSupplier verifiedRevision,
       LongSupplier clockMillis,
       Supplier<AnchorWriter> anchors) {
+    this.config = config;
     this.anchors = anchors;
     this.keys = new SinkKeys(config.appliedPrefix(), log);
     this.intervalMillis =
@@ -131,6 +134,14 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
         .equals(LeaseSwitch.ON);
   }
 
+  /** In two-way replication, a sink writes to the cluster too, but it is no standby. */
+  private boolean isStandby(KvClient etcd) throws InterruptedException {
+    return config.forwardApplied()
+        && new ChainState(etcd, config.replicatedKeys(), config.appliedPrefix())
+            .load(0)
+            .isStandby();
+  }
+
   /** Returns false if another replica was faster. */
   private boolean write(KvClient etcd, KeyValue last, long millis) throws InterruptedException {
     TxnRequest anchor = nextAnchor(etcd);
@@ -145,7 +156,8 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
             .addSuccess(
                 Requests.put(
                     keys.ttls(),
-                    SourceMetadataPublisher.withTable(ttls, Heartbeat.encode(millis))));
+                    SourceMetadataPublisher.withTable(
+                        ttls, Heartbeat.encode(millis, isStandby(etcd)))));
     if (anchor != null) {
       request.addSuccess(Requests.nested(anchor.toBuilder()));
     }

@@ -1,15 +1,15 @@
-package io.picsou.rsm.etcd.mirror;
+package io.picsou.rsm.etcd.internal.readiness;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.picsou.rsm.etcd.EtcdCaller;
 import io.picsou.rsm.etcd.EtcdConfig;
 import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
 import io.picsou.rsm.etcd.internal.lease.SourceFact;
-import io.picsou.rsm.etcd.internal.readiness.SinkPosition;
 import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
 import io.picsou.rsm.etcd.internal.records.MirrorKeys;
 import io.picsou.rsm.etcd.internal.records.RoleRecord;
@@ -28,21 +28,21 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * What a mirror's source has recorded about its own source, if it is a standby itself. In a chain,
- * the mirror must pass on whether the copy is complete, and which revision the clients of the first
- * cluster have seen. Keys that the etcd user may not read count as absent. Not thread-safe.
+ * What a source cluster has recorded about its own source, if it is a standby itself. In a chain,
+ * replication must pass on that it is a standby. A mirror also passes on whether the copy is
+ * complete, and which revision the clients of the first cluster have seen. Keys that the etcd user
+ * may not read count as absent. Not thread-safe.
  */
-final class ChainState {
-  private static final String SINKS = EtcdConfig.DEFAULT_APPLIED_PREFIX;
-  private static final KeyInterval SINK_KEYS = LeaseKeys.checkpoints(SINKS);
-  private static final KeyIntervals SINK_RANGE = KeyIntervals.ALL.within(SINK_KEYS);
+public final class ChainState {
   private static final List<ByteString> FACT_NAMES =
       List.of(
           new LeaseKeys(ByteString.EMPTY).fact(SourceFact.REVISION),
           new LeaseKeys(ByteString.EMPTY).fact(SourceFact.SHIFT));
 
-  private final ClusterClient source;
-  private final Scope scope;
+  private final EtcdCaller source;
+  private final KeyIntervals replicatedKeys;
+  private final String appliedPrefix;
+  private final KeyInterval sinkKeys;
   private final Map<ByteString, KeyValue> stored = new HashMap<>();
   private final Set<KeyInterval> denied = new HashSet<>();
 
@@ -50,26 +50,38 @@ final class ChainState {
   private Summary summary;
 
   /**
-   * The state of the replication into the mirrored keys of the source.
+   * The state of the replication into the replicated keys of the source.
    *
    * @param incomplete the checkpoint key of a copy that is in progress, or null
    * @param firstRevision the highest known revision of any earlier cluster in the chain, or 0
+   * @param isStandby whether a mirror or a sink that is not fenced writes any of those keys
    */
-  record Summary(ByteString incomplete, long firstRevision) {}
+  public record Summary(ByteString incomplete, long firstRevision, boolean isStandby) {
+    Summary(ByteString incomplete, long firstRevision) {
+      this(incomplete, firstRevision, true);
+    }
+  }
 
-  ChainState(ClusterClient source, KeyRange range) {
+  /** Creates the state for a mirror of a prefix. */
+  public ChainState(EtcdCaller source, ByteString prefix) {
+    this(source, KeyIntervals.ofPrefixes(List.of(prefix)), EtcdConfig.DEFAULT_APPLIED_PREFIX);
+  }
+
+  public ChainState(EtcdCaller source, KeyIntervals replicatedKeys, String appliedPrefix) {
     this.source = source;
-    this.scope = Scope.ofPrefix(range.prefix());
+    this.replicatedKeys = replicatedKeys;
+    this.appliedPrefix = appliedPrefix;
+    this.sinkKeys = LeaseKeys.checkpoints(appliedPrefix);
   }
 
   /** Reads the source at a revision. For 0 and for a revision that is gone, the current one. */
-  Summary load(long revision) throws InterruptedException {
+  public Summary load(long revision) throws InterruptedException {
     stored.clear();
     try {
       for (KeyInterval each : MirrorKeys.CHECKPOINTS.intervals()) {
         read(each, revision);
       }
-      read(SINK_KEYS, revision);
+      read(sinkKeys, revision);
       for (ByteString checkpoint : checkpoints()) {
         ByteString key = factKey(checkpoint);
         read(new KeyInterval(key, KeyInterval.after(key)), revision);
@@ -95,9 +107,9 @@ final class ChainState {
   }
 
   /** Applies a change that follows the loaded revision. */
-  void apply(Event event) {
+  public void apply(Event event) {
     ByteString key = event.getKv().getKey();
-    if (MirrorKeys.CHECKPOINTS.contains(key) || SINK_RANGE.contains(key) || isFact(key)) {
+    if (MirrorKeys.CHECKPOINTS.contains(key) || sinkKeys.contains(key) || isFact(key)) {
       if (event.getType() == Event.EventType.DELETE) {
         stored.remove(key);
       } else {
@@ -117,12 +129,12 @@ final class ChainState {
         .filter(
             key ->
                 MirrorKeys.CHECKPOINTS.contains(key)
-                    || (SINK_RANGE.contains(key) && ReservedKeys.isSequence(value(key))))
+                    || (sinkKeys.contains(key) && ReservedKeys.isSequence(value(key))))
         .toList();
   }
 
-  private static ByteString factKey(ByteString checkpoint) {
-    return LeaseKeys.of(checkpoint, SINKS)
+  private ByteString factKey(ByteString checkpoint) {
+    return LeaseKeys.of(checkpoint, appliedPrefix)
         .fact(LeaseKeys.isMirror(checkpoint) ? SourceFact.REVISION : SourceFact.SHIFT);
   }
 
@@ -135,16 +147,16 @@ final class ChainState {
   }
 
   /** Returns whether a mirror or a sink writes to the source. */
-  boolean isChain() {
+  public boolean isChain() {
     return !checkpoints().isEmpty();
   }
 
   /** Returns the stored checkpoint of a {@link Summary#incomplete} copy. */
-  ByteString position(ByteString checkpoint) {
+  public ByteString position(ByteString checkpoint) {
     return value(checkpoint);
   }
 
-  Summary summary() {
+  public Summary summary() {
     if (summary == null) {
       List<Summary> writers = new ArrayList<>();
       for (ByteString key : checkpoints()) {
@@ -161,7 +173,8 @@ final class ChainState {
                   .filter(Objects::nonNull)
                   .min(KeyInterval.ORDER)
                   .orElse(null),
-              writers.stream().mapToLong(Summary::firstRevision).max().orElse(0));
+              writers.stream().mapToLong(Summary::firstRevision).max().orElse(0),
+              !writers.isEmpty());
     }
     return summary;
   }
@@ -173,7 +186,7 @@ final class ChainState {
     } catch (IllegalArgumentException e) {
       return; // It is fenced: the source was promoted, and has raised its own revision.
     }
-    if (Scope.ofPrefix(key.substring(ReservedKeys.MIRRORS.size())).overlaps(scope)) {
+    if (overlaps(Scope.ofPrefix(key.substring(ReservedKeys.MIRRORS.size())))) {
       writers.add(
           new Summary(
               checkpoint.complete() && !checkpoint.partial() ? null : key,
@@ -183,11 +196,12 @@ final class ChainState {
   }
 
   private void addSink(ByteString key, List<Summary> writers) {
-    String log = key.toStringUtf8().substring(SINKS.length());
-    if (writesMirroredKeys(log)) {
+    String log = key.toStringUtf8().substring(appliedPrefix.length());
+    if (writesReplicatedKeys(log)) {
       try {
         SinkPosition position =
-            SinkPosition.of(new SinkKeys(SINKS, log), stored, SinkPosition.Source.UNREADABLE);
+            SinkPosition.of(
+                new SinkKeys(appliedPrefix, log), stored, SinkPosition.Source.UNREADABLE);
         writers.add(new Summary(position.isIncomplete() ? key : null, position.lowestRevision()));
       } catch (IllegalArgumentException e) {
         writers.add(new Summary(key, 0)); // Nothing shows that the copy is complete.
@@ -195,11 +209,16 @@ final class ChainState {
     }
   }
 
+  private boolean overlaps(Scope written) {
+    return written.keys().intervals().stream()
+        .anyMatch(each -> !replicatedKeys.within(each).intervals().isEmpty());
+  }
+
   /** A sink without a role record may write any key. */
-  private boolean writesMirroredKeys(String log) {
-    ByteString record = value(new SinkKeys(SINKS, log).role());
+  private boolean writesReplicatedKeys(String log) {
+    ByteString record = value(new SinkKeys(appliedPrefix, log).role());
     try {
-      return RoleRecord.parse(record.toStringUtf8()).scope().overlaps(scope);
+      return overlaps(RoleRecord.parse(record.toStringUtf8()).scope());
     } catch (IllegalArgumentException e) {
       return true;
     }
