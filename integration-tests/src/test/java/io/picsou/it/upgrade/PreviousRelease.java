@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Assumptions;
  *     the jars of the command in {@code lib}
  */
 record PreviousRelease(Path directory) {
-  /** Release 1.8.0. */
-  private static final String COMMIT = "1e1ce597e22621920fbe73c14c5356303189bf87";
+  /** Release 1.9.0. */
+  private static final String COMMIT = "531d95940fc167f65bd97ca79f143678e1032a1f";
 
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
   private static final List<String> PLUGINS =
