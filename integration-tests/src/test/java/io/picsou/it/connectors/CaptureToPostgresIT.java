@@ -124,13 +124,12 @@ class CaptureToPostgresIT {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofMillis(500))
-        .untilAsserted(
-            () -> {
-              assertThat(CONNECTORS).flatMap(worker.rest()::failures).isEmpty();
-              assertThat(postgres.query("etcd", "SELECT to_regclass('config')"))
-                  .containsExactly("config");
-              assertThat(postgres.query("etcd", documented("-Atc '(.*?)'")))
-                  .containsExactlyInAnyOrderElementsOf(expected);
-            });
+        .untilAsserted(() -> {
+          assertThat(CONNECTORS).flatMap(worker.rest()::failures).isEmpty();
+          assertThat(postgres.query("etcd", "SELECT to_regclass('config')"))
+              .containsExactly("config");
+          assertThat(postgres.query("etcd", documented("-Atc '(.*?)'")))
+              .containsExactlyInAnyOrderElementsOf(expected);
+        });
   }
 }

@@ -151,14 +151,13 @@ class ChangeCaptureIT {
         .atMost(TIMEOUT)
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(1))
-        .until(
-            () -> {
-              topic.poll();
-              if (polls.incrementAndGet() % 20 == 0) {
-                assertThat(worker.rest().failures(name)).isEmpty();
-              }
-              return done.call();
-            });
+        .until(() -> {
+          topic.poll();
+          if (polls.incrementAndGet() % 20 == 0) {
+            assertThat(worker.rest().failures(name)).isEmpty();
+          }
+          return done.call();
+        });
   }
 
   private static Map<String, String> fileSink(String topic, Path file, String converter) {
@@ -227,11 +226,10 @@ class ChangeCaptureIT {
       await()
           .atMost(TIMEOUT)
           .pollInSameThread()
-          .until(
-              () -> {
-                heartbeats.poll();
-                return !heartbeats.keys().isEmpty();
-              });
+          .until(() -> {
+            heartbeats.poll();
+            return !heartbeats.keys().isEmpty();
+          });
       etcdctl(etcd, "put", "/config/color", "blue");
       etcdctl(etcd, "del", "/config/color");
 

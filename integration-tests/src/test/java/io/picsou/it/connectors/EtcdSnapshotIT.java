@@ -55,15 +55,14 @@ class EtcdSnapshotIT {
       await()
           .atMost(Duration.ofSeconds(60))
           .pollInterval(Duration.ofMillis(1))
-          .untilAsserted(
-              () -> {
-                if (round[0]++ < 200) {
-                  source.put("k" + round[0], "new");
-                  source.delete("k" + 2 * round[0]);
-                }
-                transfer(sourceTask, sinkTask);
-                assertThat(data(target)).isEqualTo(data(source));
-              });
+          .untilAsserted(() -> {
+            if (round[0]++ < 200) {
+              source.put("k" + round[0], "new");
+              source.delete("k" + 2 * round[0]);
+            }
+            transfer(sourceTask, sinkTask);
+            assertThat(data(target)).isEqualTo(data(source));
+          });
       sourceTask.stop();
       sinkTask.stop();
     }

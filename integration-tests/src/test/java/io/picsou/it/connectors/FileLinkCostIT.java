@@ -112,17 +112,16 @@ class FileLinkCostIT {
       String title, Map<Setup, List<Round>> results, ToDoubleFunction<Round> metric) {
     System.out.println("result: " + title);
     double ours = median(results.get(Setup.PICSOU).stream().mapToDouble(metric).toArray());
-    results.forEach(
-        (setup, rounds) -> {
-          double[] values = rounds.stream().mapToDouble(metric).toArray();
-          System.out.printf(
-              Locale.ROOT,
-              "result:   %-20s median %6.1f, rounds %s; Picsou has %.2f times that%n",
-              setup,
-              median(values),
-              Arrays.stream(values).mapToObj(each -> Math.round(10 * each) / 10.0).toList(),
-              ours / median(values));
-        });
+    results.forEach((setup, rounds) -> {
+      double[] values = rounds.stream().mapToDouble(metric).toArray();
+      System.out.printf(
+          Locale.ROOT,
+          "result:   %-20s median %6.1f, rounds %s; Picsou has %.2f times that%n",
+          setup,
+          median(values),
+          Arrays.stream(values).mapToObj(each -> Math.round(10 * each) / 10.0).toList(),
+          ours / median(values));
+    });
   }
 
   private static double median(double[] values) {
@@ -232,11 +231,10 @@ class FileLinkCostIT {
       Stream.of("2-sender", "3-receiver")
           .flatMap(role -> connectors.remove(role).entrySet().stream())
           .filter(each -> each.getKey().matches("(producer|consumer)\\..*|.*\\.converter"))
-          .forEach(
-              each ->
-                  mirror.put(
-                      each.getKey().replace("consumer.override.", "source.consumer."),
-                      each.getValue()));
+          .forEach(each ->
+              mirror.put(
+                  each.getKey().replace("consumer.override.", "source.consumer."),
+                  each.getValue()));
       mirror.put("connector.class", "org.apache.kafka.connect.mirror.MirrorSourceConnector");
       mirror.put("header.converter", mirror.get("value.converter"));
       mirror.put("topics", log + "-a");

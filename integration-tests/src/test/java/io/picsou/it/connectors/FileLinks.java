@@ -97,10 +97,9 @@ abstract class FileLinks {
         .readTree(text)
         .get("config")
         .properties()
-        .forEach(
-            each ->
-                settings.put(
-                    each.getKey(), changes.getOrDefault(each.getKey(), each.getValue().asText())));
+        .forEach(each ->
+            settings.put(
+                each.getKey(), changes.getOrDefault(each.getKey(), each.getValue().asText())));
     return settings;
   }
 
@@ -144,9 +143,8 @@ abstract class FileLinks {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))
-        .untilAsserted(
-            () ->
-                assertThat(status(1, worker.address(), "--jmx", "localhost:" + jmxPort))
-                    .contains(parts));
+        .untilAsserted(() ->
+            assertThat(status(1, worker.address(), "--jmx", "localhost:" + jmxPort))
+                .contains(parts));
   }
 }

@@ -162,15 +162,14 @@ class FileOperationsIT extends FileLinks {
     request("PUT", "stop", "");
     await()
         .atMost(TIMEOUT)
-        .until(
-            () ->
-                request(
-                        "PATCH",
-                        "offsets",
-                        "{\"offsets\": [{\"partition\": {\"rsm\": \"sales/3\"}, \"offset\": {\"seq\": "
-                            + entry
-                            + "}}]}")
-                    == 200);
+        .until(() ->
+            request(
+                    "PATCH",
+                    "offsets",
+                    "{\"offsets\": [{\"partition\": {\"rsm\": \"sales/3\"}, \"offset\": {\"seq\": "
+                        + entry
+                        + "}}]}")
+                == 200);
     Map<String, String> membership =
         Map.of("picsou.receiving.replicas", "0,1,2,3", "picsou.receiving.epoch", "1");
     registered.get("sales-2-sender").putAll(membership);

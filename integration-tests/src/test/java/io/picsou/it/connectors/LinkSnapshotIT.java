@@ -142,14 +142,13 @@ class LinkSnapshotIT {
             .toList();
     await()
         .atMost(Duration.ofSeconds(120))
-        .untilAsserted(
-            () -> {
-              List<String> first = received.get(0).records();
-              assertThat(first).anyMatch(each -> each.contains(LAST));
-              assertThat(received)
-                  .allSatisfy(
-                      each -> assertThat(each.records()).startsWith(first.toArray(String[]::new)));
-            });
+        .untilAsserted(() -> {
+          List<String> first = received.get(0).records();
+          assertThat(first).anyMatch(each -> each.contains(LAST));
+          assertThat(received)
+              .allSatisfy(
+                  each -> assertThat(each.records()).startsWith(first.toArray(String[]::new)));
+        });
   }
 
   private static void write(EtcdClient client) {

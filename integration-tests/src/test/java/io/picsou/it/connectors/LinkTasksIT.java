@@ -108,13 +108,11 @@ class LinkTasksIT {
   private void awaitCommitted(long offset) {
     await()
         .atMost(Duration.ofSeconds(30))
-        .untilAsserted(
-            () ->
-                assertThat(senders)
-                    .allSatisfy(
-                        sender ->
-                            assertThat(committed(sender))
-                                .containsEntry(PARTITION, new OffsetAndMetadata(offset))));
+        .untilAsserted(() ->
+            assertThat(senders)
+                .allSatisfy(sender ->
+                    assertThat(committed(sender))
+                        .containsEntry(PARTITION, new OffsetAndMetadata(offset))));
   }
 
   private static Map<TopicPartition, OffsetAndMetadata> committed(PicsouSinkTask sender) {

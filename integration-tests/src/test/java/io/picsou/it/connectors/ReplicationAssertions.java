@@ -25,14 +25,13 @@ final class ReplicationAssertions {
   static void awaitWholeLog(TopicLog log, long last, boolean exactlyOnce) {
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () -> {
-              List<Long> all = log.sequences();
-              List<Long> actual = exactlyOnce ? all : all.stream().distinct().toList();
-              // Heartbeats may follow the last entry.
-              long end = Math.max(last, actual.size());
-              assertThat(actual).isEqualTo(LongStream.rangeClosed(1, end).boxed().toList());
-            });
+        .untilAsserted(() -> {
+          List<Long> all = log.sequences();
+          List<Long> actual = exactlyOnce ? all : all.stream().distinct().toList();
+          // Heartbeats may follow the last entry.
+          long end = Math.max(last, actual.size());
+          assertThat(actual).isEqualTo(LongStream.rangeClosed(1, end).boxed().toList());
+        });
   }
 
   /** Waits until the target has the keys and values that the source has now. */

@@ -83,12 +83,11 @@ class RotatedLogsIT extends FileLinks {
     run(stop);
     String offsets =
         IntStream.range(0, 3)
-            .mapToObj(
-                replica ->
-                    """
-                    {"partition": {"rsm": "lost%s"}, "offset": {"seq": 1000, "file": "lost-a-%d.txt.1.gz"}}\
-                    """
-                        .formatted(replica == 0 ? "" : "/" + replica, replica))
+            .mapToObj(replica ->
+                """
+                {"partition": {"rsm": "lost%s"}, "offset": {"seq": 1000, "file": "lost-a-%d.txt.1.gz"}}\
+                """
+                    .formatted(replica == 0 ? "" : "/" + replica, replica))
             .collect(Collectors.joining(","));
     run(
         "curl -fsS -X PATCH %s/offsets -H 'Content-Type: application/json' -d '{\"offsets\": [%s]}'"

@@ -65,11 +65,10 @@ class SendChecksIT {
           .contains("InterruptException", "KafkaProducer.waitOnMetadata");
       await()
           .atMost(Duration.ofSeconds(180))
-          .untilAsserted(
-              () ->
-                  assertThat(work.resolve("worker-checks.log"))
-                      .content()
-                      .contains("topic late: Kafka answers, but has no such partition."));
+          .untilAsserted(() ->
+              assertThat(work.resolve("worker-checks.log"))
+                  .content()
+                  .contains("topic late: Kafka answers, but has no such partition."));
       kafka.createTopic("late", 1);
       for (String topic : List.of("plain", "late")) {
         TopicLog log = new TopicLog(kafka.bootstrap(), topic);

@@ -128,12 +128,11 @@ class StatusIT {
     worker.rest().put("down", settings("EtcdSink", Map.of("topics", "received"), unreachable));
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(status(1, worker.address(), "--jmx", jmx, "--max-lag-seconds=5"))
-                    .containsPattern("down is 1,000 entries or \\S+ s behind")
-                    .containsPattern("down got no answer for \\S+ s")
-                    .containsPattern("down +localhost:\\d+ +running +0 +1,000"));
+        .untilAsserted(() ->
+            assertThat(status(1, worker.address(), "--jmx", jmx, "--max-lag-seconds=5"))
+                .containsPattern("down is 1,000 entries or \\S+ s behind")
+                .containsPattern("down got no answer for \\S+ s")
+                .containsPattern("down +localhost:\\d+ +running +0 +1,000"));
   }
 
   private static void assertCommittedOffsetsAgree(ConnectProcess worker) throws IOException {
@@ -143,11 +142,10 @@ class StatusIT {
     assertThat(status.path("connectors"))
         .filteredOn(connector -> connector.path("name").asText().equals("receiver"))
         .singleElement()
-        .satisfies(
-            receiver -> {
-              assertThat(receiver.path("entry").asLong()).isEqualTo(ENTRIES);
-              assertThat(receiver.path("behind").asLong(-1)).isZero();
-            });
+        .satisfies(receiver -> {
+          assertThat(receiver.path("entry").asLong()).isEqualTo(ENTRIES);
+          assertThat(receiver.path("behind").asLong(-1)).isZero();
+        });
   }
 
   private static void assertPrometheusHasTheAlertMetrics(PrometheusProcess prometheus)

@@ -40,17 +40,16 @@ final class TopicLog {
    * Returns all committed records as text. Omits the gap header, which may differ between replicas.
    */
   List<String> records() {
-    return read(
-        record -> {
-          StringBuilder text = new StringBuilder();
-          for (Header header : record.headers()) {
-            if (!header.key().equals(EntryHeaders.GAP)) {
-              text.append(header.key()).append('=').append(new String(header.value(), UTF_8));
-              text.append(' ');
-            }
-          }
-          return text.append(new String(record.value(), ISO_8859_1)).toString();
-        });
+    return read(record -> {
+      StringBuilder text = new StringBuilder();
+      for (Header header : record.headers()) {
+        if (!header.key().equals(EntryHeaders.GAP)) {
+          text.append(header.key()).append('=').append(new String(header.value(), UTF_8));
+          text.append(' ');
+        }
+      }
+      return text.append(new String(record.value(), ISO_8859_1)).toString();
+    });
   }
 
   private <T> List<T> read(Function<ConsumerRecord<byte[], byte[]>, T> mapper) {

@@ -39,10 +39,9 @@ class TrueCopiesIT extends FileLinks {
     // A receiver names the start of the run of 256 entries, unless it has confirmed a part of it.
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(status(1, worker.address(), "--jmx", "localhost:" + jmxPort))
-                    .containsPattern("near entry (769|7[7-9]\\d|[89]\\d\\d|100[01]) "));
+        .untilAsserted(() ->
+            assertThat(status(1, worker.address(), "--jmx", "localhost:" + jmxPort))
+                .containsPattern("near entry (769|7[7-9]\\d|[89]\\d\\d|100[01]) "));
 
     repair("orders", script -> script);
     append("orders", 10_001, 11_000);

@@ -56,11 +56,10 @@ class WorkerDefaultsIT {
       assertTheLogCanBeWrittenToANewTopic(kafka, worker.rest(), log);
       await()
           .atMost(Duration.ofSeconds(60))
-          .untilAsserted(
-              () ->
-                  assertThat(WORK.resolve("worker-json.log"))
-                      .content()
-                      .contains("topic missing", "Kafka answers, but has no such partition."));
+          .untilAsserted(() ->
+              assertThat(WORK.resolve("worker-json.log"))
+                  .content()
+                  .contains("topic missing", "Kafka answers, but has no such partition."));
       assertThat(worker.rest().failures("sink")).isEmpty();
     }
   }

@@ -77,11 +77,10 @@ final class CommandsDoc {
         subcommands(root).filter(each -> !FOR_DEVELOPERS.contains(each.name())).toList();
     overview(commands);
     commands.stream().flatMap(CommandsDoc::withSubcommands).forEach(this::section);
-    sharedOptions.forEach(
-        (heading, options) -> {
-          page.append("## ").append(heading).append("\n\n");
-          table("Option", options.stream().map(CommandsDoc::row));
-        });
+    sharedOptions.forEach((heading, options) -> {
+      page.append("## ").append(heading).append("\n\n");
+      table("Option", options.stream().map(CommandsDoc::row));
+    });
     return page.toString().stripTrailing() + "\n";
   }
 
@@ -229,9 +228,8 @@ final class CommandsDoc {
   /** Appends a table of two columns, unless it has no rows. The second column is plain text. */
   private void table(String heading, Stream<Map.Entry<String, String>> rows) {
     String body =
-        rows.map(
-                row ->
-                    "| %s | %s |\n".formatted(cell(row.getKey()), cell(markdown(row.getValue()))))
+        rows.map(row ->
+                "| %s | %s |\n".formatted(cell(row.getKey()), cell(markdown(row.getValue()))))
             .collect(Collectors.joining());
     if (!body.isEmpty()) {
       page.append("| %s | Meaning |\n| --- | --- |\n%s\n".formatted(heading, body));

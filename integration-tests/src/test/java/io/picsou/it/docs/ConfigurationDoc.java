@@ -131,12 +131,11 @@ final class ConfigurationDoc {
   private static Map<String, Map<String, List<String>>> sections() {
     Map<String, Map<String, List<String>>> sections = new LinkedHashMap<>();
     connectorsByRow()
-        .forEach(
-            (row, connectors) ->
-                sections
-                    .computeIfAbsent(row.group(), group -> new LinkedHashMap<>())
-                    .computeIfAbsent(String.join(", ", connectors), names -> new ArrayList<>())
-                    .add(row.text()));
+        .forEach((row, connectors) ->
+            sections
+                .computeIfAbsent(row.group(), group -> new LinkedHashMap<>())
+                .computeIfAbsent(String.join(", ", connectors), names -> new ArrayList<>())
+                .add(row.text()));
     return sections;
   }
 

@@ -25,9 +25,8 @@ final class ZshTraps {
     String expanded =
         QUOTED
             .matcher(script)
-            .replaceAll(
-                each ->
-                    each.group().startsWith("\"") ? Matcher.quoteReplacement(each.group()) : "_");
+            .replaceAll(each ->
+                each.group().startsWith("\"") ? Matcher.quoteReplacement(each.group()) : "_");
 
     ZshTraps traps = new ZshTraps();
     traps.find("a comment becomes arguments", "(?<!\\S)#.*", unquoted);

@@ -59,10 +59,9 @@ final class AcknowledgedWrites {
     deletions.values().forEach(witnesses -> witnesses.remove(site));
     deletions
         .entrySet()
-        .removeIf(
-            each ->
-                each.getValue().stream()
-                    .allMatch(witness -> contents.get(witness).containsKey(each.getKey())));
+        .removeIf(each ->
+            each.getValue().stream()
+                .allMatch(witness -> contents.get(witness).containsKey(each.getKey())));
   }
 
   /** Asserts that every write is in the given keys, or in a rescue file of the directory. */

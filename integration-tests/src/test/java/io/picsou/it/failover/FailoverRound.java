@@ -109,9 +109,8 @@ final class FailoverRound {
       }
       recover();
       acknowledged.assertKept(content(primary), directory);
-      outside.forEach(
-          (site, value) ->
-              assertThat(sites.content(site, "outside")).isEqualTo(Map.of("outside", value)));
+      outside.forEach((site, value) ->
+          assertThat(sites.content(site, "outside")).isEqualTo(Map.of("outside", value)));
     } catch (AssertionError | RuntimeException e) {
       throw new AssertionError("seed %d%n%s%n%s".formatted(seed, story, e), e);
     }

@@ -88,11 +88,10 @@ final class FailoverSites implements AutoCloseable {
 
   /** Compacts the whole history of a cluster. */
   void compact(int site) {
-    retried(
-        () -> {
-          clients[site].compact(clients[site].put("filler", ""));
-          return true;
-        });
+    retried(() -> {
+      clients[site].compact(clients[site].put("filler", ""));
+      return true;
+    });
   }
 
   private long revision(int site) {
@@ -105,11 +104,10 @@ final class FailoverSites implements AutoCloseable {
 
   /** Writes a key with a lease that outlives every round. */
   void putLeased(int site, String key, String value) {
-    retried(
-        () -> {
-          clients[site].put(key, value, clients[site].grant(Duration.ofDays(1).toSeconds()));
-          return true;
-        });
+    retried(() -> {
+      clients[site].put(key, value, clients[site].grant(Duration.ofDays(1).toSeconds()));
+      return true;
+    });
   }
 
   void delete(int site, String key) {

@@ -90,16 +90,15 @@ final class Samples {
               RewriteRecord.State.WRITING,
               RewriteRecord.State.WAITING,
               RewriteRecord.State.FINISHED)
-          .map(
-              state ->
-                  new RewriteRecord(
-                      KeyIntervals.ALL.digest(),
-                      REVISION,
-                      state,
-                      4_096,
-                      1_200,
-                      3,
-                      EtcdClient.bytes("/shop/b\0")))
+          .map(state ->
+              new RewriteRecord(
+                  KeyIntervals.ALL.digest(),
+                  REVISION,
+                  state,
+                  4_096,
+                  1_200,
+                  3,
+                  EtcdClient.bytes("/shop/b\0")))
           .toList();
 
   /** The digest in the offset of a source that may not write to its restored cluster. */

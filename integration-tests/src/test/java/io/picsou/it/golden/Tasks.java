@@ -57,14 +57,13 @@ final class Tasks {
 
     /** Polls until the task has returned a matching record, and returns all records so far. */
     List<StoredRecord> pollUntil(Predicate<StoredRecord> wanted) {
-      awaitThat(
-          () -> {
-            List<SourceRecord> polled = task.poll();
-            if (polled != null) {
-              polled.stream().map(StoredRecord::of).forEach(records::add);
-            }
-            return records.stream().anyMatch(wanted);
-          });
+      awaitThat(() -> {
+        List<SourceRecord> polled = task.poll();
+        if (polled != null) {
+          polled.stream().map(StoredRecord::of).forEach(records::add);
+        }
+        return records.stream().anyMatch(wanted);
+      });
       return List.copyOf(records);
     }
 
@@ -157,11 +156,10 @@ final class Tasks {
       task.open(Set.of(partition));
       task.put(
           IntStream.range(0, records.size()).mapToObj(i -> records.get(i).consumed(i)).toList());
-      awaitThat(
-          () -> {
-            task.put(List.of());
-            return applied.call();
-          });
+      awaitThat(() -> {
+        task.put(List.of());
+        return applied.call();
+      });
     } finally {
       task.stop();
     }

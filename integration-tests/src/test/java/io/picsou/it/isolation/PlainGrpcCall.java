@@ -50,11 +50,10 @@ public final class PlainGrpcCall implements Callable<String> {
         ServerServiceDefinition.builder("example")
             .addMethod(
                 ECHO,
-                ServerCalls.asyncUnaryCall(
-                    (request, response) -> {
-                      response.onNext(request);
-                      response.onCompleted();
-                    }))
+                ServerCalls.asyncUnaryCall((request, response) -> {
+                  response.onNext(request);
+                  response.onCompleted();
+                }))
             .build();
   }
 

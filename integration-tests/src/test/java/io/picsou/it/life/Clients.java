@@ -77,13 +77,12 @@ final class Clients implements AutoCloseable {
               .setKey(EtcdClient.bytes("/burst"))
               .setValue(EtcdClient.bytes("at" + done))
               .build();
-      etcd.call(
-          client ->
-              Futures.getUnchecked(
-                  Futures.allAsList(
-                      Stream.generate(() -> client.member().kvAsync().put(put))
-                          .limit(BURST_WINDOW)
-                          .toList())));
+      etcd.call(client ->
+          Futures.getUnchecked(
+              Futures.allAsList(
+                  Stream.generate(() -> client.member().kvAsync().put(put))
+                      .limit(BURST_WINDOW)
+                      .toList())));
     }
   }
 

@@ -102,12 +102,11 @@ final class Commands {
     StringWriter output = new StringWriter();
     PrintWriter writer = new PrintWriter(output, true);
     FutureTask<Integer> command =
-        new FutureTask<>(
-            () ->
-                Picsou.commandLine()
-                    .setOut(writer)
-                    .setErr(writer)
-                    .execute(arguments.toArray(String[]::new)));
+        new FutureTask<>(() ->
+            Picsou.commandLine()
+                .setOut(writer)
+                .setErr(writer)
+                .execute(arguments.toArray(String[]::new)));
     new Thread(command, "picsou-connect").start();
     try {
       follow(output::toString, command::isDone, listener);
@@ -140,20 +139,16 @@ final class Commands {
     Waits.await("the command ends")
         .atMost(TIMEOUT)
         .pollInterval(POLL_INTERVAL)
-        .until(
-            () -> {
-              boolean ended = hasEnded.getAsBoolean();
-              String text = output.call();
-              for (String line :
-                  text.substring(0, text.lastIndexOf('\n') + 1)
-                      .lines()
-                      .skip(seen.size())
-                      .toList()) {
-                Journal.add("  " + line);
-                seen.add(line);
-                listener.accept(seen);
-              }
-              return ended;
-            });
+        .until(() -> {
+          boolean ended = hasEnded.getAsBoolean();
+          String text = output.call();
+          for (String line :
+              text.substring(0, text.lastIndexOf('\n') + 1).lines().skip(seen.size()).toList()) {
+            Journal.add("  " + line);
+            seen.add(line);
+            listener.accept(seen);
+          }
+          return ended;
+        });
   }
 }

@@ -150,9 +150,8 @@ final class Incidents {
     site.etcd().restore(file);
     Waits.await("the source stops")
         .failFast(monitor::check)
-        .untilAsserted(
-            () ->
-                assertThat(site.kafka().failures())
-                    .anyMatch(error -> error.contains("was restored from a backup or wiped")));
+        .untilAsserted(() ->
+            assertThat(site.kafka().failures())
+                .anyMatch(error -> error.contains("was restored from a backup or wiped")));
   }
 }

@@ -152,21 +152,18 @@ final class Operations {
     Waits.await(what)
         .pollInterval(Duration.ofSeconds(1))
         .failFast(monitor::check)
-        .until(
-            () -> {
-              List<String> failures = pair.failures();
-              if (!failures.isEmpty()) {
-                assertThat(causes.brokerFailed)
-                    .as("tasks have a cause to fail: %s", failures)
-                    .isTrue();
-                assertThat(failures)
-                    .as("the errors after the loss of a broker")
-                    .allMatch(error -> error.contains("-source"));
-                causes.brokerFailed = false;
-                start(KillPoint.NONE);
-              }
-              return condition.call();
-            });
+        .until(() -> {
+          List<String> failures = pair.failures();
+          if (!failures.isEmpty()) {
+            assertThat(causes.brokerFailed).as("tasks have a cause to fail: %s", failures).isTrue();
+            assertThat(failures)
+                .as("the errors after the loss of a broker")
+                .allMatch(error -> error.contains("-source"));
+            causes.brokerFailed = false;
+            start(KillPoint.NONE);
+          }
+          return condition.call();
+        });
   }
 
   private void assertSitesAreEqual() {

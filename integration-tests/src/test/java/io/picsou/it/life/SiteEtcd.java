@@ -102,17 +102,16 @@ final class SiteEtcd implements AutoCloseable {
 
   /** Compacts the history, unless it is compacted that far already. */
   void compact(long revision) {
-    call(
-        etcd -> {
-          try {
-            etcd.compact(revision);
-          } catch (StatusRuntimeException e) {
-            if (!e.getMessage().contains("has been compacted")) {
-              throw e;
-            }
-          }
-          return revision;
-        });
+    call(etcd -> {
+      try {
+        etcd.compact(revision);
+      } catch (StatusRuntimeException e) {
+        if (!e.getMessage().contains("has been compacted")) {
+          throw e;
+        }
+      }
+      return revision;
+    });
   }
 
   boolean isFull() {

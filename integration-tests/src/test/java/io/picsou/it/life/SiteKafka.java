@@ -158,7 +158,8 @@ final class SiteKafka implements AutoCloseable {
     recover();
     String status =
         """
-        {"state":"UNASSIGNED","trace":null,"worker_id":"127.0.0.1:1","generation":0}""";
+        {"state":"UNASSIGNED","trace":null,"worker_id":"127.0.0.1:1","generation":0}\
+        """;
     try (Producer<String, String> producer =
         new KafkaProducer<>(
             Map.of("bootstrap.servers", broker.bootstrap()),

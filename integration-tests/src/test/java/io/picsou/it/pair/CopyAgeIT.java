@@ -79,12 +79,11 @@ class CopyAgeIT {
   @Order(Integer.MAX_VALUE)
   void theStandbyKnowsTheAgeAfterARestartWithoutItsPrimary() throws Exception {
     Instant lost =
-        assertAgeFollows(
-            () -> {
-              pair.a.kill(0);
-              pair.worker.stop();
-              pair.worker.restart();
-            });
+        assertAgeFollows(() -> {
+          pair.a.kill(0);
+          pair.worker.stop();
+          pair.worker.restart();
+        });
 
     assertThat(pair.status(1, 10)).contains("The copy of a-to-b-etcd-sink is older than 10 s.");
     assertCompleteUntil(lost, pair.connect(0, "failover", "b", "--lost", "--dry-run"));

@@ -46,10 +46,9 @@ class DeclaredPairIT {
     servers.register(gateway::close);
     operator = new ConnectorOperator(directory.resolve("connectors"), pair.worker);
     servers.register(operator::close);
-    edit(
-        text ->
-            text.replace(pair.worker.address(), gateway.url())
-                + "workers.user=viewer\nworkers.password=secret\n");
+    edit(text ->
+        text.replace(pair.worker.address(), gateway.url())
+            + "workers.user=viewer\nworkers.password=secret\n");
   }
 
   @AfterEach
@@ -139,11 +138,10 @@ class DeclaredPairIT {
     await("the stall")
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(1))
-        .until(
-            () -> {
-              write(pair.b);
-              return writes - content(pair.a).size() > 5;
-            });
+        .until(() -> {
+          write(pair.b);
+          return writes - content(pair.a).size() > 5;
+        });
     long last = pair.worker.rest().entry("b-to-a-etcd-source", 1);
     // Two heartbeats follow the last write.
     await("the delivery")

@@ -295,10 +295,9 @@ class HostFaultsIT {
             && execute("status")
                 .output()
                 .lines()
-                .anyMatch(
-                    line ->
-                        line.contains("worker " + site.workerId(host) + " ")
-                            && line.contains("Its loss stops the copy"));
+                .anyMatch(line ->
+                    line.contains("worker " + site.workerId(host) + " ")
+                        && line.contains("Its loss stops the copy"));
     healthy = (host + 1) % HOSTS;
     client.useMember(healthy);
     say(

@@ -21,10 +21,9 @@ class LinkPathsIT {
       pair.worker.rest().reset("a-to-b-picsou-sink");
       await()
           .atMost(Duration.ofMinutes(1))
-          .untilAsserted(
-              () ->
-                  assertThat(pair.connect(1, "status"))
-                      .contains("is not connected to the senders [0]"));
+          .untilAsserted(() ->
+              assertThat(pair.connect(1, "status"))
+                  .contains("is not connected to the senders [0]"));
     }
   }
 }

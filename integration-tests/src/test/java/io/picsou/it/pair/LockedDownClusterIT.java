@@ -162,12 +162,11 @@ class LockedDownClusterIT {
   private void awaitCopy(EtcdClient cluster) {
     await()
         .atMost(Duration.ofMinutes(2))
-        .untilAsserted(
-            () -> {
-              Map<String, String> content = new TreeMap<>(cluster.content());
-              content.keySet().removeIf(key -> key.startsWith("picsou/"));
-              assertThat(content).isEqualTo(expected);
-            });
+        .untilAsserted(() -> {
+          Map<String, String> content = new TreeMap<>(cluster.content());
+          content.keySet().removeIf(key -> key.startsWith("picsou/"));
+          assertThat(content).isEqualTo(expected);
+        });
   }
 
   /** Writes the pair file. Each change replaces the line with the same key. */

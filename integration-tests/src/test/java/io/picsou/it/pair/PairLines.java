@@ -11,12 +11,12 @@ final class PairLines {
   static String side(String name, EtcdCluster etcd, ConnectWorkers workers) {
     int first = LocalPorts.range(etcd.size());
     return """
-        %1$s.etcd.endpoints=%2$s
-        %1$s.etcd.include.prefixes=app/
-        %1$s.workers=%3$s
-        %1$s.picsou.receiving.places=127.0.0.1:%4$d-%5$d
-        %1$s.picsou.listen=127.0.0.1:%4$d-%5$d
-        """
+    %1$s.etcd.endpoints=%2$s
+    %1$s.etcd.include.prefixes=app/
+    %1$s.workers=%3$s
+    %1$s.picsou.receiving.places=127.0.0.1:%4$d-%5$d
+    %1$s.picsou.listen=127.0.0.1:%4$d-%5$d
+    """
         .formatted(
             name,
             etcd.endpoints(),

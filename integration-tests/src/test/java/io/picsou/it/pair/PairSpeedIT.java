@@ -180,11 +180,10 @@ class PairSpeedIT {
         client.put(MARKER, SnapshotMarker.BEGIN_PACED.toStringUtf8());
         printAge("during a snapshot", writes);
         await("the snapshot has advanced, but not ended")
-            .until(
-                () ->
-                    SnapshotMarker.find(client.get(MARKER).getValue())
-                        .filter(marker -> !marker.isFirst() && !marker.isEnd())
-                        .isPresent());
+            .until(() ->
+                SnapshotMarker.find(client.get(MARKER).getValue())
+                    .filter(marker -> !marker.isFirst() && !marker.isEnd())
+                    .isPresent());
         load.stop();
       }
       await().atMost(TIMEOUT).until(() -> writes.hasAllAfter(0));

@@ -196,11 +196,10 @@ class ProductionSetupIT {
     await()
         .atMost(TIMEOUT)
         .pollInterval(Duration.ofSeconds(2))
-        .untilAsserted(
-            () -> {
-              assertThat(PairFixture.content(standby)).containsAllEntriesOf(written);
-              run("status");
-            });
+        .untilAsserted(() -> {
+          assertThat(PairFixture.content(standby)).containsAllEntriesOf(written);
+          run("status");
+        });
     run("verify");
   }
 

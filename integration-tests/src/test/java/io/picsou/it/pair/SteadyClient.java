@@ -102,17 +102,16 @@ final class SteadyClient implements AutoCloseable {
     await().atMost(TIMEOUT).untilAsserted(() -> assertHasAll(standby));
     try (EtcdClient source = clientOf(cluster);
         EtcdClient target = clientOf(standby)) {
-      target.read(
-          stored -> {
-            String key = stored.getKey().toStringUtf8();
-            if (key.startsWith(PREFIX)
-                && stored.getVersion() > 1
-                && Integer.parseInt(key.substring(PREFIX.length())) >= first) {
-              assertThat(stored.getVersion())
-                  .as("writes of " + key)
-                  .isLessThanOrEqualTo(source.get(key).getVersion());
-            }
-          });
+      target.read(stored -> {
+        String key = stored.getKey().toStringUtf8();
+        if (key.startsWith(PREFIX)
+            && stored.getVersion() > 1
+            && Integer.parseInt(key.substring(PREFIX.length())) >= first) {
+          assertThat(stored.getVersion())
+              .as("writes of " + key)
+              .isLessThanOrEqualTo(source.get(key).getVersion());
+        }
+      });
     }
   }
 

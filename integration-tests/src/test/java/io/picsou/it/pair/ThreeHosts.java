@@ -182,16 +182,14 @@ final class ThreeHosts implements AutoCloseable {
           .pollInterval(Duration.ofSeconds(1))
           .failFast(brokers::requireAlive)
           .ignoreExceptions()
-          .until(
-              () -> {
-                Set<String> topics =
-                    admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
-                return admin.describeCluster().nodes().get().size() == HOSTS
-                    && admin.describeTopics(topics).allTopicNames().get().values().stream()
-                        .flatMap(topic -> topic.partitions().stream())
-                        .allMatch(
-                            partition -> partition.isr().size() == partition.replicas().size());
-              });
+          .until(() -> {
+            Set<String> topics =
+                admin.listTopics(new ListTopicsOptions().listInternal(true)).names().get();
+            return admin.describeCluster().nodes().get().size() == HOSTS
+                && admin.describeTopics(topics).allTopicNames().get().values().stream()
+                    .flatMap(topic -> topic.partitions().stream())
+                    .allMatch(partition -> partition.isr().size() == partition.replicas().size());
+          });
     }
   }
 
@@ -202,9 +200,8 @@ final class ThreeHosts implements AutoCloseable {
       await("a worker is in its group")
           .atMost(TIMEOUT)
           .ignoreExceptions()
-          .until(
-              () ->
-                  client.send(Request.get("/connectors/none")).status() == RestResponse.NOT_FOUND);
+          .until(() ->
+              client.send(Request.get("/connectors/none")).status() == RestResponse.NOT_FOUND);
     }
   }
 

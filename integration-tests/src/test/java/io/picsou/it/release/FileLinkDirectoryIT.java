@@ -150,10 +150,8 @@ class FileLinkDirectoryIT {
     String script = "cd '/tmp/picsou/other files' && " + command;
     await()
         .atMost(TIMEOUT)
-        .untilAsserted(
-            () ->
-                assertThat(worker.execInContainer("sh", "-c", script).getStdout())
-                    .isEqualTo(output));
+        .untilAsserted(() ->
+            assertThat(worker.execInContainer("sh", "-c", script).getStdout()).isEqualTo(output));
   }
 
   private static void append(FileLink link, List<String> lines) {

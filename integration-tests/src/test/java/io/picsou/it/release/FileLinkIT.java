@@ -65,11 +65,10 @@ class FileLinkIT {
       writeUntilAllCopiesHaveANewLine();
       await()
           .atMost(TIMEOUT)
-          .untilAsserted(
-              () ->
-                  assertThat(WORK.resolve("worker-0.log"))
-                      .content()
-                      .contains("The log of sender 1 of link orders-to-b differs"));
+          .untilAsserted(() ->
+              assertThat(WORK.resolve("worker-0.log"))
+                  .content()
+                  .contains("The log of sender 1 of link orders-to-b differs"));
 
       for (int replica = 0; replica < REPLICAS; replica++) {
         Path copy = file("b", replica);
@@ -116,16 +115,15 @@ class FileLinkIT {
         .atMost(TIMEOUT)
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(5))
-        .until(
-            () -> {
-              String line = "order " + ++lines + "\n";
-              for (int replica = 0; replica < REPLICAS; replica++) {
-                boolean differs = replica == 1 && lines == changedLine;
-                append(file("a", replica), differs ? line.replace("order", "error") : line);
-              }
-              return IntStream.range(0, REPLICAS)
-                  .allMatch(replica -> file("b", replica).toFile().length() > before);
-            });
+        .until(() -> {
+          String line = "order " + ++lines + "\n";
+          for (int replica = 0; replica < REPLICAS; replica++) {
+            boolean differs = replica == 1 && lines == changedLine;
+            append(file("a", replica), differs ? line.replace("order", "error") : line);
+          }
+          return IntStream.range(0, REPLICAS)
+              .allMatch(replica -> file("b", replica).toFile().length() > before);
+        });
   }
 
   private static Path file(String side, int replica) {

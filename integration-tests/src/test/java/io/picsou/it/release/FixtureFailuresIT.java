@@ -48,24 +48,21 @@ class FixtureFailuresIT {
     List<BrokerContainer> brokers = new ArrayList<>();
     try (FileLink link =
         link().withSetting("orders-writer", "file.path", "/proc/b-{replica}.txt")) {
-      link.withChanges(
-          container -> {
-            fixture.customize(container);
-            if (container instanceof BrokerContainer broker) {
-              // This replaces the exposed ports, which must not break the start.
-              brokers.add(broker.withExposedPorts(9092));
-            }
-          });
+      link.withChanges(container -> {
+        fixture.customize(container);
+        if (container instanceof BrokerContainer broker) {
+          // This replaces the exposed ports, which must not break the start.
+          brokers.add(broker.withExposedPorts(9092));
+        }
+      });
       link.append("order 1");
       link.start();
 
       await()
           .atMost(Duration.ofMinutes(2))
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(
-                          () -> link.awaitCopies(List.of("order 1"), Duration.ofSeconds(1)))
-                      .hasMessageContainingAll("errors of worker-b", "cannot open /proc/b-"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> link.awaitCopies(List.of("order 1"), Duration.ofSeconds(1)))
+                  .hasMessageContainingAll("errors of worker-b", "cannot open /proc/b-"));
 
       link.cutNetwork();
       link.workerB().kill();
@@ -99,13 +96,12 @@ class FixtureFailuresIT {
   @Test
   void aWorkerThatExitsIsExplained() {
     try (FileLink link = link()) {
-      link.withChanges(
-          container -> {
-            fixture.customize(container);
-            if (container instanceof ConnectContainer worker) {
-              worker.withSetting("offset.flush.interval.ms", "soon");
-            }
-          });
+      link.withChanges(container -> {
+        fixture.customize(container);
+        if (container instanceof ConnectContainer worker) {
+          worker.withSetting("offset.flush.interval.ms", "soon");
+        }
+      });
 
       assertThatThrownBy(link::start)
           .isInstanceOf(CompletionException.class)

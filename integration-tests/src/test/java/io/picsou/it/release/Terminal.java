@@ -42,11 +42,10 @@ final class Terminal implements AutoCloseable {
         .atMost(TIMEOUT)
         .pollInSameThread()
         .pollInterval(Duration.ofMillis(500))
-        .until(
-            () -> {
-              process.descendants().forEach(descendants::add);
-              return !process.isAlive() || condition.call();
-            });
+        .until(() -> {
+          process.descendants().forEach(descendants::add);
+          return !process.isAlive() || condition.call();
+        });
   }
 
   void awaitOutput(String text) {
@@ -69,10 +68,9 @@ final class Terminal implements AutoCloseable {
     // A zombie counts as alive until init reaps it, but has no command.
     await()
         .atMost(Duration.ofSeconds(30))
-        .untilAsserted(
-            () ->
-                assertThat(descendants)
-                    .noneMatch(each -> each.isAlive() && each.info().command().isPresent()));
+        .untilAsserted(() ->
+            assertThat(descendants)
+                .noneMatch(each -> each.isAlive() && each.info().command().isPresent()));
     return output;
   }
 

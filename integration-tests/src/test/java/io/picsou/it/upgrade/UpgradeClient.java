@@ -51,13 +51,12 @@ final class UpgradeClient implements AutoCloseable {
         .pollInSameThread()
         .pollDelay(Duration.ZERO)
         .ignoreExceptions()
-        .untilAsserted(
-            () ->
-                primary.txn(
-                    List.of(
-                        EtcdClient.putOp(permanentKey(number), value),
-                        EtcdClient.putOp(created, value),
-                        EtcdClient.deleteOp(deleted))));
+        .untilAsserted(() ->
+            primary.txn(
+                List.of(
+                    EtcdClient.putOp(permanentKey(number), value),
+                    EtcdClient.putOp(created, value),
+                    EtcdClient.deleteOp(deleted))));
     expected.put(permanentKey(number), value);
     expected.put(created, value);
     expected.remove(deleted);

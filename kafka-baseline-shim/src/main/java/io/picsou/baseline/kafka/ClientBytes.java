@@ -29,10 +29,9 @@ final class ClientBytes {
   private static long total(Map<MetricName, ? extends Metric> metrics, String name) {
     return metrics.values().stream()
         .filter(metric -> metric.metricName().name().equals(name))
-        .filter(
-            metric ->
-                metric.metricName().group().equals(PRODUCER)
-                    || metric.metricName().group().equals(CONSUMER))
+        .filter(metric ->
+            metric.metricName().group().equals(PRODUCER)
+                || metric.metricName().group().equals(CONSUMER))
         .mapToLong(metric -> ((Number) metric.metricValue()).longValue())
         .sum();
   }

@@ -211,14 +211,13 @@ final class CommonSettings {
     client.putAll(defaults);
     config
         .originalsWithPrefix(CLIENT_PREFIX)
-        .forEach(
-            (key, value) -> {
-              if (required.containsKey(key)) {
-                throw new ConfigException(
-                    CLIENT_PREFIX + key, value, "the shim sets " + key + " itself; remove it");
-              }
-              client.put(key, value);
-            });
+        .forEach((key, value) -> {
+          if (required.containsKey(key)) {
+            throw new ConfigException(
+                CLIENT_PREFIX + key, value, "the shim sets " + key + " itself; remove it");
+          }
+          client.put(key, value);
+        });
     client.putAll(required);
     client.put("bootstrap.servers", bootstrap());
     return client;

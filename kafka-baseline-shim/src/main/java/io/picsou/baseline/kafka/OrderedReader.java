@@ -175,13 +175,12 @@ final class OrderedReader {
     target.flush();
     updateCounters();
     if (settings.hasGroup()) {
-      call(
-          () -> {
-            consumer.commitSync(
-                CommittedPosition.of(all, common.partitions(), target.applied()),
-                common.unreachableTimeout());
-            return null;
-          });
+      call(() -> {
+        consumer.commitSync(
+            CommittedPosition.of(all, common.partitions(), target.applied()),
+            common.unreachableTimeout());
+        return null;
+      });
     }
   }
 

@@ -105,10 +105,9 @@ final class SourceSettings {
       return after -> new TextLogReader(file, after, null);
     }
     RotatedPattern.findMistake(pattern, config.getString(FileConfig.PATH), false)
-        .ifPresent(
-            mistake -> {
-              throw new ConfigException(RotatedPattern.SETTING, pattern, mistake);
-            });
+        .ifPresent(mistake -> {
+          throw new ConfigException(RotatedPattern.SETTING, pattern, mistake);
+        });
     String name = config.getString(OFFSETS);
     if (name.isEmpty()) {
       name =

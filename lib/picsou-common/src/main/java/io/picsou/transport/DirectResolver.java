@@ -78,13 +78,12 @@ final class DirectResolver extends NameResolver {
     ResolutionResult result =
         ResolutionResult.newBuilder().setAddressesOrError(addresses()).build();
     args.getSynchronizationContext()
-        .execute(
-            () -> {
-              busy = false;
-              if (listener != null) {
-                listener.onResult2(result);
-              }
-            });
+        .execute(() -> {
+          busy = false;
+          if (listener != null) {
+            listener.onResult2(result);
+          }
+        });
   }
 
   /**

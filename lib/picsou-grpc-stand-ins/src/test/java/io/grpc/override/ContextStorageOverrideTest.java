@@ -19,23 +19,20 @@ class ContextStorageOverrideTest {
 
   @Test
   void detachingRestoresThePreviousContext() {
-    outer.run(
-        () -> {
-          outer.withValue(KEY, "inner").run(() -> assertThat(KEY.get()).isEqualTo("inner"));
-          assertThat(KEY.get()).isEqualTo("outer");
-        });
+    outer.run(() -> {
+      outer.withValue(KEY, "inner").run(() -> assertThat(KEY.get()).isEqualTo("inner"));
+      assertThat(KEY.get()).isEqualTo("outer");
+    });
 
     assertThat(Context.current()).isSameAs(Context.ROOT);
   }
 
   @Test
   void eachThreadHasItsOwnContext() {
-    outer.run(
-        () ->
-            assertThat(
-                    CompletableFuture.supplyAsync(
-                            Context::current, task -> new Thread(task).start())
-                        .join())
-                .isSameAs(Context.ROOT));
+    outer.run(() ->
+        assertThat(
+                CompletableFuture.supplyAsync(Context::current, task -> new Thread(task).start())
+                    .join())
+            .isSameAs(Context.ROOT));
   }
 }

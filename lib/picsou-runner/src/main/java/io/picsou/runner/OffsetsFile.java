@@ -145,19 +145,18 @@ final class OffsetsFile implements AutoCloseable {
         latest.putIfAbsent(record.sourcePartition(), record.sourceOffset());
       }
     }
-    latest.forEach(
-        (partition, offset) -> {
-          if (keepsEarlier && released.topic().isLog() && LogOffsets.identifiesLog(offset)) {
-            List<ReplayIndex.Position> files =
-                released
-                    .topic()
-                    .rotationIndex()
-                    .map(index -> index.finishedUpTo(LogOffsets.sequence(offset)))
-                    .orElse(List.of());
-            keepEarlier(connector, partition, released.records().get(0).sourceOffset(), files);
-          }
-          put(connector, partition, offset);
-        });
+    latest.forEach((partition, offset) -> {
+      if (keepsEarlier && released.topic().isLog() && LogOffsets.identifiesLog(offset)) {
+        List<ReplayIndex.Position> files =
+            released
+                .topic()
+                .rotationIndex()
+                .map(index -> index.finishedUpTo(LogOffsets.sequence(offset)))
+                .orElse(List.of());
+        keepEarlier(connector, partition, released.records().get(0).sourceOffset(), files);
+      }
+      put(connector, partition, offset);
+    });
     dirty = true;
   }
 
@@ -178,9 +177,8 @@ final class OffsetsFile implements AutoCloseable {
     Map<Map<String, ?>, Map<String, ?>> stored = connectors.get(connector);
     files.forEach(end -> stored.put(earlier(partition, end.next()), end.offset()));
     Set<Long> fileEnds = files.stream().map(ReplayIndex.Position::next).collect(Collectors.toSet());
-    kept.removeIf(
-        sequence ->
-            fileEnds.contains(sequence) || !stored.containsKey(earlier(partition, sequence)));
+    kept.removeIf(sequence ->
+        fileEnds.contains(sequence) || !stored.containsKey(earlier(partition, sequence)));
     long above = head;
     for (int i = kept.size() - 1; i > 0; i--) {
       if (above - kept.get(i - 1) <= Math.max(MIN_SPACING, head - above)) {
@@ -250,14 +248,12 @@ final class OffsetsFile implements AutoCloseable {
 
   private Content content() {
     Map<String, List<SourceOffset>> all = new TreeMap<>();
-    connectors.forEach(
-        (name, offsets) -> {
-          List<SourceOffset> list = new ArrayList<>();
-          offsets.forEach(
-              (partition, offset) ->
-                  list.add(new SourceOffset(new TreeMap<>(partition), new TreeMap<>(offset))));
-          all.put(name, list);
-        });
+    connectors.forEach((name, offsets) -> {
+      List<SourceOffset> list = new ArrayList<>();
+      offsets.forEach((partition, offset) ->
+          list.add(new SourceOffset(new TreeMap<>(partition), new TreeMap<>(offset))));
+      all.put(name, list);
+    });
     return new Content(all, topics);
   }
 

@@ -156,9 +156,8 @@ final class RotationIndex {
         .filter(last -> firstLine(entered) == entered.next() && isInSameFile(last, entered))
         .filter(last -> number(last, "previous_size", 0) == number(entered, "previous_size", 0))
         .filter(last -> number(last, "position", 0) == number(entered, "end_position", -1))
-        .filter(
-            last ->
-                (number(last, "checksum", 0) ^ last.next()) == number(entered, "end_checksum", -1))
+        .filter(last ->
+            (number(last, "checksum", 0) ^ last.next()) == number(entered, "end_checksum", -1))
         .map(Position::next);
   }
 

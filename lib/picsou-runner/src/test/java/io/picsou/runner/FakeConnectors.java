@@ -263,9 +263,8 @@ public final class FakeConnectors {
     public Map<TopicPartition, OffsetAndMetadata> preCommit(
         Map<TopicPartition, OffsetAndMetadata> current) {
       Map<TopicPartition, OffsetAndMetadata> safe = new HashMap<>();
-      current.forEach(
-          (partition, offset) ->
-              safe.put(partition, new OffsetAndMetadata(Math.min(offset.offset(), probe.safe))));
+      current.forEach((partition, offset) ->
+          safe.put(partition, new OffsetAndMetadata(Math.min(offset.offset(), probe.safe))));
       return safe;
     }
 

@@ -38,20 +38,18 @@ class PluginLoaderTest {
     assertThatThrownBy(() -> PluginLoader.check(files))
         .isInstanceOf(InvalidConfigurationException.class)
         .message()
-        .satisfies(
-            message ->
-                assertThat(message.lines())
-                    .anySatisfy(l -> assertThat(l).startsWith("a.properties: topic: "))
-                    .anySatisfy(l -> assertThat(l).startsWith("a.properties: start: "))
-                    .anySatisfy(
-                        l -> assertThat(l).startsWith("a.properties: tpoic: is not a setting"))
-                    .anySatisfy(l -> assertThat(l).startsWith("b.properties: transforms: is not"))
-                    .anySatisfy(l -> assertThat(l).startsWith("b.properties: topics: is missing"))
-                    .anySatisfy(l -> assertThat(l).startsWith("b.properties: name: 'b' is taken"))
-                    .anySatisfy(l -> assertThat(l).startsWith("c.properties: name: is missing"))
-                    .anySatisfy(l -> assertThat(l).contains("there is no class no.such.Connector"))
-                    .anySatisfy(l -> assertThat(l).startsWith("d.properties: connector.class: is"))
-                    .anySatisfy(l -> assertThat(l).contains("java.lang.String is not a source"))
-                    .hasSize(10));
+        .satisfies(message ->
+            assertThat(message.lines())
+                .anySatisfy(l -> assertThat(l).startsWith("a.properties: topic: "))
+                .anySatisfy(l -> assertThat(l).startsWith("a.properties: start: "))
+                .anySatisfy(l -> assertThat(l).startsWith("a.properties: tpoic: is not a setting"))
+                .anySatisfy(l -> assertThat(l).startsWith("b.properties: transforms: is not"))
+                .anySatisfy(l -> assertThat(l).startsWith("b.properties: topics: is missing"))
+                .anySatisfy(l -> assertThat(l).startsWith("b.properties: name: 'b' is taken"))
+                .anySatisfy(l -> assertThat(l).startsWith("c.properties: name: is missing"))
+                .anySatisfy(l -> assertThat(l).contains("there is no class no.such.Connector"))
+                .anySatisfy(l -> assertThat(l).startsWith("d.properties: connector.class: is"))
+                .anySatisfy(l -> assertThat(l).contains("java.lang.String is not a source"))
+                .hasSize(10));
   }
 }

@@ -90,11 +90,10 @@ class RotatedReplayTest {
       await()
           .atMost(TIMEOUT)
           .failFast(() -> assertThat(failed).isEmpty())
-          .untilAsserted(
-              () ->
-                  assertThat(copy())
-                      .content()
-                      .isEqualTo(written.substring(0, written.lastIndexOf("\n") + 1)));
+          .untilAsserted(() ->
+              assertThat(copy())
+                  .content()
+                  .isEqualTo(written.substring(0, written.lastIndexOf("\n") + 1)));
       await().atMost(TIMEOUT).until(pipeline::drained);
     }
   }

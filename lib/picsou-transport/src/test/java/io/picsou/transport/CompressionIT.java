@@ -50,10 +50,9 @@ class CompressionIT {
       assertThat(proxy.requestBytes() < ENTRIES * PAYLOAD.length / 5).isEqualTo(compressed);
       for (List<MetricGroup> end : List.of(sender.metrics(), receiver.metrics())) {
         await()
-            .until(
-                () ->
-                    (long) end.get(0).values().get("BytesBeforeCompression")
-                        > (long) ENTRIES * PAYLOAD.length);
+            .until(() ->
+                (long) end.get(0).values().get("BytesBeforeCompression")
+                    > (long) ENTRIES * PAYLOAD.length);
         Map<String, Object> metrics = end.get(0).values();
         assertThat((double) metrics.get("CompressionRatio") > 5).isEqualTo(compressed);
       }

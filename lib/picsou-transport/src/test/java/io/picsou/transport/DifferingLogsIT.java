@@ -190,13 +190,12 @@ class DifferingLogsIT {
 
     // The sender has discarded the entries that the receiver asks about.
     Loopback.await()
-        .untilAsserted(
-            () -> {
-              if (senders.get(1).historyWanted() > 0) {
-                senders.get(1).history(frame(logs.get(1)));
-              }
-              assertThat(delivered()).hasSize(LINES);
-            });
+        .untilAsserted(() -> {
+          if (senders.get(1).historyWanted() > 0) {
+            senders.get(1).history(frame(logs.get(1)));
+          }
+          assertThat(delivered()).hasSize(LINES);
+        });
     assertThat(delivered()).isEqualTo(LOG);
   }
 

@@ -112,17 +112,16 @@ class GapIT {
         SenderEndpoint.open(
             link, replica, options, AcceleratedClock.of(SenderProtocol.class, core));
     senders.add(sender);
-    start(
-        () -> {
-          for (long next = 1; !closed; ) {
-            if (next > START + ENTRIES_AFTER_START) {
-              Thread.sleep(STEP.toMillis());
-            } else if (sender.offer(entry(next), STEP)) {
-              next = next == end ? START : next + 1;
-            }
-            supplyHistory(sender, end);
-          }
-        });
+    start(() -> {
+      for (long next = 1; !closed; ) {
+        if (next > START + ENTRIES_AFTER_START) {
+          Thread.sleep(STEP.toMillis());
+        } else if (sender.offer(entry(next), STEP)) {
+          next = next == end ? START : next + 1;
+        }
+        supplyHistory(sender, end);
+      }
+    });
   }
 
   private void supplyHistory(SenderEndpoint sender, long end) throws InterruptedException {
@@ -144,16 +143,15 @@ class GapIT {
             link, replica, options, AcceleratedClock.of(ReceiverProtocol.class, core));
     receivers.add(receiver);
     List<Long> delivered = Collections.synchronizedList(new ArrayList<>());
-    start(
-        () -> {
-          while (!closed) {
-            Frame run = receiver.poll(STEP);
-            if (run != null) {
-              delivered.addAll(range(run.first(), run.last()));
-              receiver.durable(run.last());
-            }
-          }
-        });
+    start(() -> {
+      while (!closed) {
+        Frame run = receiver.poll(STEP);
+        if (run != null) {
+          delivered.addAll(range(run.first(), run.last()));
+          receiver.durable(run.last());
+        }
+      }
+    });
     return delivered;
   }
 
@@ -173,18 +171,17 @@ class GapIT {
 
   private void start(Job job) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                job.run();
-              } catch (IllegalStateException e) {
-                if (!closed) {
-                  throw e;
-                }
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-              }
-            });
+        new Thread(() -> {
+          try {
+            job.run();
+          } catch (IllegalStateException e) {
+            if (!closed) {
+              throw e;
+            }
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
     threads.add(thread);
     thread.start();
   }

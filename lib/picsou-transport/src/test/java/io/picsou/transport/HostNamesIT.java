@@ -67,11 +67,10 @@ class HostNamesIT {
       }
       await()
           .atMost(POLL)
-          .untilAsserted(
-              () ->
-                  assertThat(sender.status())
-                      .contains(expectedStatus)
-                      .contains("picsou.receiving.replicas"));
+          .untilAsserted(() ->
+              assertThat(sender.status())
+                  .contains(expectedStatus)
+                  .contains("picsou.receiving.replicas"));
       assertThat(sender.failure()).isNull();
     }
   }
@@ -123,11 +122,10 @@ class HostNamesIT {
       assertThat(moved.poll(POLL)).as(sender::status).isNotNull();
       await()
           .atMost(POLL)
-          .untilAsserted(
-              () -> {
-                assertThat(moved.status()).containsPattern("receiver 0 at prod_b0\\S*: connected");
-                assertThat(other.status()).contains("receiver 2 at no_such_host:");
-              });
+          .untilAsserted(() -> {
+            assertThat(moved.status()).containsPattern("receiver 0 at prod_b0\\S*: connected");
+            assertThat(other.status()).contains("receiver 2 at no_such_host:");
+          });
     }
   }
 

@@ -232,12 +232,11 @@ class LinkConfigTest {
   @Test
   void everySettingIsDocumentedAndGrouped() {
     assertThat(DEFINITION.configKeys().values())
-        .allSatisfy(
-            key -> {
-              assertThat(key.name).startsWith("picsou.");
-              assertThat(key.documentation).endsWith(".");
-              assertThat(key.group).isNotBlank();
-              assertThat(key.displayName).isNotBlank();
-            });
+        .allSatisfy(key -> {
+          assertThat(key.name).startsWith("picsou.");
+          assertThat(key.documentation).endsWith(".");
+          assertThat(key.group).isNotBlank();
+          assertThat(key.displayName).isNotBlank();
+        });
   }
 }

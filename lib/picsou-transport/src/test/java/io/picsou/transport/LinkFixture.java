@@ -189,18 +189,17 @@ final class LinkFixture implements AutoCloseable {
 
   private void start(Job job) {
     Thread thread =
-        new Thread(
-            () -> {
-              try {
-                job.run();
-              } catch (IllegalStateException e) {
-                if (e.getCause() != null) {
-                  failure.compareAndSet(null, e);
-                }
-              } catch (InterruptedException | AssertionError e) {
-                failure.compareAndSet(null, e);
-              }
-            });
+        new Thread(() -> {
+          try {
+            job.run();
+          } catch (IllegalStateException e) {
+            if (e.getCause() != null) {
+              failure.compareAndSet(null, e);
+            }
+          } catch (InterruptedException | AssertionError e) {
+            failure.compareAndSet(null, e);
+          }
+        });
     threads.add(thread);
     thread.start();
   }
@@ -210,14 +209,13 @@ final class LinkFixture implements AutoCloseable {
     closed.countDown();
     senders.values().forEach(SenderEndpoint::close);
     receivers.values().forEach(ReceiverEndpoint::close);
-    threads.forEach(
-        thread -> {
-          try {
-            thread.join(5_000);
-          } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-          }
-        });
+    threads.forEach(thread -> {
+      try {
+        thread.join(5_000);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+    });
     assertThat(failure.get()).isNull();
   }
 }

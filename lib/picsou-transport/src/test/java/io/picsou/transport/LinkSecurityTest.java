@@ -116,13 +116,12 @@ class LinkSecurityTest {
             "is incomplete",
             other + certificate,
             "has several certificates")
-        .forEach(
-            (value, problem) -> {
-              settings.put("picsou.secret", value);
-              assertThatThrownBy(() -> read(Side.SENDING))
-                  .hasMessageContainingAll("picsou.secret", problem, LinkKeys.CREATE_SECRET)
-                  .hasMessageNotContainingAny("horse", "BEGIN");
-            });
+        .forEach((value, problem) -> {
+          settings.put("picsou.secret", value);
+          assertThatThrownBy(() -> read(Side.SENDING))
+              .hasMessageContainingAll("picsou.secret", problem, LinkKeys.CREATE_SECRET)
+              .hasMessageNotContainingAny("horse", "BEGIN");
+        });
   }
 
   @Property(seed = "1", tries = 100)

@@ -63,11 +63,10 @@ public final class Loopback {
   /** Waits until a sender has a connection to exactly this many receivers. */
   public static void awaitConnected(SenderEndpoint sender, long receivers) {
     await()
-        .untilAsserted(
-            () ->
-                assertThat(sender.metrics().get(0).values())
-                    .as(sender::status)
-                    .containsEntry("PeersConnected", receivers));
+        .untilAsserted(() ->
+            assertThat(sender.metrics().get(0).values())
+                .as(sender::status)
+                .containsEntry("PeersConnected", receivers));
   }
 
   /** A link with crash thresholds whose receivers have free ports of this machine. */

@@ -39,15 +39,14 @@ class MetricsIT {
       MetricGroup receiver = fixture.receiver(0).metrics().get(0);
       for (MetricGroup end : List.of(sender, receiver)) {
         await()
-            .untilAsserted(
-                () ->
-                    assertThat(end.values())
-                        .containsEntry("LastEntry", ENTRIES)
-                        .containsEntry("LagEntries", 0L)
-                        .containsEntry("LagBytes", 0L)
-                        .containsEntry("LagSeconds", 0.0)
-                        .containsEntry("EntriesInFlight", 0L)
-                        .containsEntry("PeersConnected", 2L));
+            .untilAsserted(() ->
+                assertThat(end.values())
+                    .containsEntry("LastEntry", ENTRIES)
+                    .containsEntry("LagEntries", 0L)
+                    .containsEntry("LagBytes", 0L)
+                    .containsEntry("LagSeconds", 0.0)
+                    .containsEntry("EntriesInFlight", 0L)
+                    .containsEntry("PeersConnected", 2L));
       }
       await().untilAsserted(() -> assertPeers(fixture.sender(0).metrics()));
       assertDocumented(fixture.sender(0).metrics(), fixture.receiver(0).metrics());
@@ -84,14 +83,13 @@ class MetricsIT {
 
   private static void assertDocumented(List<MetricGroup> sender, List<MetricGroup> receiver) {
     Stream.concat(sender.stream(), receiver.stream())
-        .forEach(
-            group ->
-                assertThat(group.values().keySet())
-                    .as("documented metrics of a %s", group.type())
-                    .containsExactlyInAnyOrderElementsOf(
-                        MetricDescription.ALL.stream()
-                            .filter(description -> description.types().contains(group.type()))
-                            .map(MetricDescription::name)
-                            .toList()));
+        .forEach(group ->
+            assertThat(group.values().keySet())
+                .as("documented metrics of a %s", group.type())
+                .containsExactlyInAnyOrderElementsOf(
+                    MetricDescription.ALL.stream()
+                        .filter(description -> description.types().contains(group.type()))
+                        .map(MetricDescription::name)
+                        .toList()));
   }
 }

@@ -75,12 +75,11 @@ class MovingReceiversIT {
     try (LinkFixture fixture = new LinkFixture(link("nowhere"), options, 10, 100, 10)) {
       fixture.startSender(0);
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(fixture.sender(0).status())
-                      .contains(
-                          "receiver 2: not found at any address in picsou.receiving.places, which are"
-                              + " 127.0.0.1:"));
+          .untilAsserted(() ->
+              assertThat(fixture.sender(0).status())
+                  .contains(
+                      "receiver 2: not found at any address in picsou.receiving.places, which are"
+                          + " 127.0.0.1:"));
     }
   }
 

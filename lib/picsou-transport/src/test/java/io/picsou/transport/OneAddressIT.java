@@ -74,13 +74,12 @@ class OneAddressIT {
         SenderEndpoint sender = SenderEndpoint.open(link(i -> ""), 0, behind(balancer), 0)) {
       await()
           .atMost(WAIT)
-          .untilAsserted(
-              () ->
-                  assertThat(sender.connectivityProblem())
-                      .contains(
-                          "too few receivers: 1 of 3",
-                          "picsou.receiving.places",
-                          "turn off session affinity"));
+          .untilAsserted(() ->
+              assertThat(sender.connectivityProblem())
+                  .contains(
+                      "too few receivers: 1 of 3",
+                      "picsou.receiving.places",
+                      "turn off session affinity"));
     }
   }
 
@@ -89,9 +88,8 @@ class OneAddressIT {
       for (ReceiverEndpoint receiver : receivers) {
         await()
             .atMost(WAIT)
-            .untilAsserted(
-                () ->
-                    assertThat(receiver.metrics().get(0).values()).containsEntry("PeersAway", 0L));
+            .untilAsserted(() ->
+                assertThat(receiver.metrics().get(0).values()).containsEntry("PeersAway", 0L));
       }
       assertThat(sender.offer(Loopback.run(1, 1, 100), WAIT)).isTrue();
       for (ReceiverEndpoint receiver : receivers) {

@@ -79,14 +79,13 @@ class SenderEndpointTest {
     SenderEndpoint sender = open();
     assertThat(sender.offer(Loopback.run(1, 1, 9_000), SOON)).isTrue();
     CompletableFuture<Boolean> waiting =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return sender.offer(Loopback.run(2, 2, 9_000), SOON);
-              } catch (InterruptedException e) {
-                throw new AssertionError(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            return sender.offer(Loopback.run(2, 2, 9_000), SOON);
+          } catch (InterruptedException e) {
+            throw new AssertionError(e);
+          }
+        });
     sender.close();
     sender.close();
     assertThatThrownBy(waiting::get)

@@ -115,10 +115,9 @@ class SharedSecretIT {
             ReceiverEndpoint.open(link, 0, with(TestCertificates.secret()), 0);
         SenderEndpoint sender = SenderEndpoint.open(searching, 0, plaintext, 0)) {
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(sender.status())
-                      .contains("not found", "At " + address, "uses TLS, but this end does not"));
+          .untilAsserted(() ->
+              assertThat(sender.status())
+                  .contains("not found", "At " + address, "uses TLS, but this end does not"));
       assertThat(receiver.failure()).isNull();
     }
   }

@@ -65,15 +65,12 @@ class StrategyIT {
     try (LinkFixture fixture = start(Strategy.OST)) {
       awaitCopies(fixture, ENTRIES);
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(replicas().mapToLong(i -> received(fixture, i)).sum())
-                      .isEqualTo(ENTRIES));
+          .untilAsserted(() ->
+              assertThat(replicas().mapToLong(i -> received(fixture, i)).sum()).isEqualTo(ENTRIES));
       replicas()
-          .forEach(
-              i ->
-                  assertThat(received(fixture, i))
-                      .isEqualTo(fixture.sender(i).counters().entriesSent()));
+          .forEach(i ->
+              assertThat(received(fixture, i))
+                  .isEqualTo(fixture.sender(i).counters().entriesSent()));
       assertThat(forwarded(fixture)).isZero();
       await().untilAsserted(() -> assertThat(fixture.sender(0).quacked()).isEqualTo(ENTRIES));
     }
@@ -94,9 +91,8 @@ class StrategyIT {
       fixture.awaitAllDelivered();
       awaitCopies(fixture, ENTRIES);
       await()
-          .untilAsserted(
-              () ->
-                  assertThat(forwarded(fixture)).isGreaterThanOrEqualTo(ENTRIES * (REPLICAS - 1)));
+          .untilAsserted(() ->
+              assertThat(forwarded(fixture)).isGreaterThanOrEqualTo(ENTRIES * (REPLICAS - 1)));
       await().untilAsserted(() -> assertThat(fixture.sender(3).quacked()).isEqualTo(ENTRIES));
     }
   }

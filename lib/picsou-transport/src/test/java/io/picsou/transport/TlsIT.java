@@ -127,10 +127,9 @@ class TlsIT {
     receiver1 = ReceiverEndpoint.open(link, 1, with(certificates.of("r", 0)), 0);
     await()
         .atMost(POLL)
-        .untilAsserted(
-            () ->
-                assertThat(sender.status())
-                    .contains("refused: the certificate of picsou://r/1 is for [picsou://r/0]"));
+        .untilAsserted(() ->
+            assertThat(sender.status())
+                .contains("refused: the certificate of picsou://r/1 is for [picsou://r/0]"));
   }
 
   @Test

@@ -144,10 +144,8 @@ class ZombieSourceTest {
         .topic
         .tailMap(50L)
         .values()
-        .forEach(
-            each ->
-                each.headers()
-                    .addString(RecordSettings.LINK_HEADER, RecordSettings.linkHeader("new")));
+        .forEach(each ->
+            each.headers().addString(RecordSettings.LINK_HEADER, RecordSettings.linkHeader("new")));
     worker.append(51, 51);
     startSender(Map.of(RecordSettings.LINK_ID, "new"));
 

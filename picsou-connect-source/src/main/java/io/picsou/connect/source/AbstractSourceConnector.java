@@ -96,12 +96,11 @@ abstract class AbstractSourceConnector extends SourceConnector {
   @Override
   public final boolean alterOffsets(
       Map<String, String> connectorConfig, Map<Map<String, ?>, Map<String, ?>> altered) {
-    altered.forEach(
-        (partition, offset) -> {
-          if (offset != null) {
-            offsets.check(connectorConfig, partition, offset);
-          }
-        });
+    altered.forEach((partition, offset) -> {
+      if (offset != null) {
+        offsets.check(connectorConfig, partition, offset);
+      }
+    });
     return true;
   }
 }

@@ -62,12 +62,11 @@ abstract class FactorySourceTask extends LogSourceTask {
 
   private static LogPosition position(Map<String, Object> offset) {
     Map<String, String> metadata = new HashMap<>();
-    offset.forEach(
-        (name, value) -> {
-          if (!name.equals(OffsetFormat.SEQUENCE)) {
-            metadata.put(name, (String) value);
-          }
-        });
+    offset.forEach((name, value) -> {
+      if (!name.equals(OffsetFormat.SEQUENCE)) {
+        metadata.put(name, (String) value);
+      }
+    });
     return new LogPosition(OffsetFormat.sequence(offset), metadata);
   }
 

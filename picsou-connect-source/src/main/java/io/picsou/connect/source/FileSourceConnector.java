@@ -64,9 +64,8 @@ public final class FileSourceConnector extends AbstractSourceConnector {
     }
     String replicas = config.originalsStrings().getOrDefault(RsmReplicas.SETTING, "1").trim();
     RotatedPattern.findMistake(pattern, config.getString(FileConfig.PATH), !replicas.equals("1"))
-        .ifPresent(
-            mistake -> {
-              throw new ConfigException(RotatedPattern.SETTING, pattern, mistake);
-            });
+        .ifPresent(mistake -> {
+          throw new ConfigException(RotatedPattern.SETTING, pattern, mistake);
+        });
   }
 }

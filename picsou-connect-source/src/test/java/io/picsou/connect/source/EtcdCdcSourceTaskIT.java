@@ -91,12 +91,11 @@ class EtcdCdcSourceTaskIT {
     /** Returns all records so far, once there are this many. */
     List<SourceRecord> read(int count) {
       await()
-          .until(
-              () -> {
-                List<SourceRecord> polled = task.poll();
-                records.addAll(polled == null ? List.of() : polled);
-                return records.size() >= count;
-              });
+          .until(() -> {
+            List<SourceRecord> polled = task.poll();
+            records.addAll(polled == null ? List.of() : polled);
+            return records.size() >= count;
+          });
       return records;
     }
 

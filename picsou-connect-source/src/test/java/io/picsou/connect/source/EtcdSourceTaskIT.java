@@ -65,14 +65,13 @@ class EtcdSourceTaskIT {
     List<Map<String, Object>> read = new ArrayList<>();
     try {
       Awaitility.await()
-          .until(
-              () -> {
-                List<SourceRecord> polled = task.poll();
-                if (polled != null) {
-                  polled.forEach(each -> read.add(Map.copyOf(each.sourceOffset())));
-                }
-                return read.size() >= records;
-              });
+          .until(() -> {
+            List<SourceRecord> polled = task.poll();
+            if (polled != null) {
+              polled.forEach(each -> read.add(Map.copyOf(each.sourceOffset())));
+            }
+            return read.size() >= records;
+          });
     } finally {
       task.stop();
     }

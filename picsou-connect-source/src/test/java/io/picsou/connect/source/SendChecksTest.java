@@ -73,14 +73,13 @@ class SendChecksTest {
   @MethodSource("goodConverters")
   void acceptsEveryConverterThatKeepsBytes(Converter converter) {
     transformations()
-        .forEach(
-            transformation -> {
-              SendChecks checks = checks(Map.of());
-              for (long sequence = 1; sequence <= 3; sequence++) {
-                SourceRecord record = record(checks, sequence, KEY, PAYLOAD);
-                send(transformation.apply(record), converter, converter);
-              }
-            });
+        .forEach(transformation -> {
+          SendChecks checks = checks(Map.of());
+          for (long sequence = 1; sequence <= 3; sequence++) {
+            SourceRecord record = record(checks, sequence, KEY, PAYLOAD);
+            send(transformation.apply(record), converter, converter);
+          }
+        });
   }
 
   @ParameterizedTest

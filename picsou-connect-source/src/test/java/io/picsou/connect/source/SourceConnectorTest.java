@@ -235,11 +235,10 @@ class SourceConnectorTest {
     refuses(Map.of("rsm", "a"), Map.of("seq", 1L, "position", -5L), "\"position\"");
     refuses(Map.of("rsm", "a"), Map.of("seq", 1L, "revision", 5L), "\"revision\"");
     for (Object digest : new Object[] {"ff", "8:ff", 8L}) {
-      assertThatThrownBy(
-              () ->
-                  connector("etcd")
-                      .alterOffsets(
-                          ETCD, Map.of(Map.of("rsm", "a"), Map.of("seq", 1L, "digest", digest))))
+      assertThatThrownBy(() ->
+              connector("etcd")
+                  .alterOffsets(
+                      ETCD, Map.of(Map.of("rsm", "a"), Map.of("seq", 1L, "digest", digest))))
           .hasMessageContaining("wrong \"digest\"");
     }
   }

@@ -57,19 +57,18 @@ final class ConnectText {
         new StringBuilder(
             LAG_ROW.formatted(
                 "system", "lag ms", "min", "max", "median ms", "99 % ms", "written/s"));
-    results.forEach(
-        (system, rounds) -> {
-          Spread lag = spread(rounds, ConnectRound::lagMillis);
-          table.append(
-              LAG_ROW.formatted(
-                  system,
-                  twoDigits(lag.median()),
-                  twoDigits(lag.min()),
-                  twoDigits(lag.max()),
-                  latency(rounds, 50),
-                  latency(rounds, 99),
-                  perSecond(spread(rounds, ConnectRound::writtenPerSecond).median())));
-        });
+    results.forEach((system, rounds) -> {
+      Spread lag = spread(rounds, ConnectRound::lagMillis);
+      table.append(
+          LAG_ROW.formatted(
+              system,
+              twoDigits(lag.median()),
+              twoDigits(lag.min()),
+              twoDigits(lag.max()),
+              latency(rounds, 50),
+              latency(rounds, 99),
+              perSecond(spread(rounds, ConnectRound::writtenPerSecond).median())));
+    });
     return table.toString();
   }
 
@@ -77,14 +76,13 @@ final class ConnectText {
   static String wireBytes(Map<Replicator, List<ConnectRound>> results) {
     StringBuilder table =
         new StringBuilder(WIRE_ROW.formatted("wire B/entry", "A to B", "B to A", "both"));
-    results.forEach(
-        (system, rounds) -> {
-          double forward = spread(rounds, round -> round.wire().forward()).median();
-          double back = spread(rounds, round -> round.wire().back()).median();
-          table.append(
-              WIRE_ROW.formatted(
-                  system, twoDigits(forward), twoDigits(back), twoDigits(forward + back)));
-        });
+    results.forEach((system, rounds) -> {
+      double forward = spread(rounds, round -> round.wire().forward()).median();
+      double back = spread(rounds, round -> round.wire().back()).median();
+      table.append(
+          WIRE_ROW.formatted(
+              system, twoDigits(forward), twoDigits(back), twoDigits(forward + back)));
+    });
     return table.toString();
   }
 
@@ -98,13 +96,11 @@ final class ConnectText {
             .toList();
     StringBuilder table =
         new StringBuilder(CPU_ROW.formatted("CPU us/entry", columns(processes, name -> name)));
-    results.forEach(
-        (system, rounds) ->
-            table.append(
-                CPU_ROW.formatted(
-                    system,
-                    columns(
-                        processes, name -> median(rounds, round -> round.cpuMicros().get(name))))));
+    results.forEach((system, rounds) ->
+        table.append(
+            CPU_ROW.formatted(
+                system,
+                columns(processes, name -> median(rounds, round -> round.cpuMicros().get(name))))));
     return table.toString();
   }
 

@@ -46,7 +46,8 @@ public final class DemoComparison implements HeadToHead {
           Each system replicates %1$d entries of %2$,d B per second from %3$d senders to %3$d receivers, which write
           them with fsync. Copies are counted per entry, where they arrive from the other cluster. The fewer
           its busiest sender sends, the more a system can carry over limited links. At the end, the first
-          sender stops for good. docs/benchmarks.md compares the maximum throughputs.""",
+          sender stops for good. docs/benchmarks.md compares the maximum throughputs.\
+          """,
           ENTRIES_PER_SECOND,
           BYTES,
           REPLICAS);

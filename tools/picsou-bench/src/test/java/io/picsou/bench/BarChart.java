@@ -35,12 +35,12 @@ final class BarChart {
 
   String svg(String title, int height) {
     return """
-        <svg xmlns='http://www.w3.org/2000/svg' width='860' height='%1$s' viewBox='0 0 860 %1$s' role='img'
-             font-family='Helvetica, Arial, sans-serif' font-size='13' fill='#1f2328'>
-        <title>%2$s</title>
-        <rect width='860' height='%1$s' rx='8' fill='#fff'/>
-        %3$s</svg>
-        """
+    <svg xmlns='http://www.w3.org/2000/svg' width='860' height='%1$s' viewBox='0 0 860 %1$s' role='img'
+         font-family='Helvetica, Arial, sans-serif' font-size='13' fill='#1f2328'>
+    <title>%2$s</title>
+    <rect width='860' height='%1$s' rx='8' fill='#fff'/>
+    %3$s</svg>
+    """
         .formatted(height, title, body);
   }
 }

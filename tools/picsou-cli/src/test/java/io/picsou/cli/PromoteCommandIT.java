@@ -153,16 +153,15 @@ class PromoteCommandIT extends TwoClustersFixture {
     assertThat(picsou(0, "promote", "--lost", b)).contains("primary in epoch 1");
     clientB.put(PREFIX + "stock", "3");
 
-    assertChangesNothing(
-        () -> {
-          assertThat(picsou(0, "promote", "--lost", b)).contains("the primary already");
-          assertThat(mirror(1, a, b, "--replace")).contains("promoted to primary in epoch 1");
-          assertThat(picsou(1, "promote", a, "--source", b)).contains("does not have its writes");
-          assertThat(picsou(1, "promote", b, "--source", a)).contains("order", "price");
-          assertThat(mirror(1, b, a)).contains("2 keys", "order", "price", "--replace");
-          assertThat(mirror(0, b, a, "--replace", "--dry-run")).contains("Would save 2 keys");
-          assertThat(picsou(1, "mirror", b, a, "--replace")).contains("never replicated");
-        });
+    assertChangesNothing(() -> {
+      assertThat(picsou(0, "promote", "--lost", b)).contains("the primary already");
+      assertThat(mirror(1, a, b, "--replace")).contains("promoted to primary in epoch 1");
+      assertThat(picsou(1, "promote", a, "--source", b)).contains("does not have its writes");
+      assertThat(picsou(1, "promote", b, "--source", a)).contains("order", "price");
+      assertThat(mirror(1, b, a)).contains("2 keys", "order", "price", "--replace");
+      assertThat(mirror(0, b, a, "--replace", "--dry-run")).contains("Would save 2 keys");
+      assertThat(picsou(1, "mirror", b, a, "--replace")).contains("never replicated");
+    });
     assertThat(mirror(0, b, a, "--replace")).contains(rescueFile().toString());
     assertThat(clientA.content(PREFIX)).isEqualTo(clientB.content(PREFIX));
     assertThat(clientA.content("billing")).hasSize(1);
@@ -208,12 +207,11 @@ class PromoteCommandIT extends TwoClustersFixture {
     picsou(0, "promote", "--lost", a);
     clientA.put(PREFIX + "stock", "at a");
     clientB.put(PREFIX + "stock", "at-b");
-    assertChangesNothing(
-        () -> {
-          assertThat(mirror(1, a, b, "--replace")).contains("Split brain", "--discard-epoch 1");
-          assertThat(mirror(1, b, a, "--replace")).contains("Split brain");
-          mirror(1, a, b, "--discard-epoch=2");
-        });
+    assertChangesNothing(() -> {
+      assertThat(mirror(1, a, b, "--replace")).contains("Split brain", "--discard-epoch 1");
+      assertThat(mirror(1, b, a, "--replace")).contains("Split brain");
+      mirror(1, a, b, "--discard-epoch=2");
+    });
     mirror(0, a, b, "--discard-epoch=1");
     assertThat(clientB.content(PREFIX)).containsEntry(PREFIX + "stock", "at a");
     assertThat(rescueFile()).content().contains("stock at-b");
@@ -225,11 +223,10 @@ class PromoteCommandIT extends TwoClustersFixture {
     String key = "picsou/mirror/" + PREFIX;
     clientB.put(key, clientB.content(key).get(key).replace("copied=all", "copied=<s"));
     clientB.delete(PREFIX + "stock");
-    assertChangesNothing(
-        () -> {
-          assertThat(picsou(1, "promote", "--lost", b)).contains("--allow-incomplete");
-          assertThat(mirror(1, b, a, "--replace")).contains("incomplete copy");
-        });
+    assertChangesNothing(() -> {
+      assertThat(picsou(1, "promote", "--lost", b)).contains("--allow-incomplete");
+      assertThat(mirror(1, b, a, "--replace")).contains("incomplete copy");
+    });
   }
 
   @Test
@@ -253,12 +250,11 @@ class PromoteCommandIT extends TwoClustersFixture {
     mirror(0, a, b);
     AtomicBoolean done = new AtomicBoolean();
     CompletableFuture<Void> client =
-        CompletableFuture.runAsync(
-            () -> {
-              for (int i = 0; !done.get(); i++) {
-                clientA.put(PREFIX + "stock", "" + i);
-              }
-            });
+        CompletableFuture.runAsync(() -> {
+          for (int i = 0; !done.get(); i++) {
+            clientA.put(PREFIX + "stock", "" + i);
+          }
+        });
     try (PicsouProcess mirror =
         PicsouProcess.start(directory, List.of("mirror", a, b, "--prefix", PREFIX))) {
       await().until(() -> !clientB.content(PREFIX).get(PREFIX + "stock").equals("10"));
@@ -358,10 +354,9 @@ class PromoteCommandIT extends TwoClustersFixture {
     Runnable others =
         () -> {
           // This takes longer than the owner's lease lasts unless it is renewed.
-          assertChangesNothing(
-              () ->
-                  assertThat(picsou(1, "promote", "--lost", b, "--give-up=7"))
-                      .contains("still promoting"));
+          assertChangesNothing(() ->
+              assertThat(picsou(1, "promote", "--lost", b, "--give-up=7"))
+                  .contains("still promoting"));
           CompletableFuture<Void> waits = new CompletableFuture<>();
           Consumer<String> listener = when("Another command", () -> waits.complete(null));
           second.completeAsync(() -> picsou(listener, 0, "promote", "--lost", b));
@@ -443,14 +438,13 @@ class PromoteCommandIT extends TwoClustersFixture {
       }
       mirror(0, a, c);
       long revision = client.revision();
-      assertChangesNothing(
-          () -> {
-            assertThat(picsou(1, "promote", "--lost", c, "--dry-run")).contains("--skip order");
-            assertThat(picsou(1, "promote", "--lost", c))
-                .contains("run: picsou promote --lost %s --skip order,rewrite".formatted(c));
-            assertThat(picsou(1, "promote", c, "--source", a)).doesNotContain("Stop all clients");
-            picsou(0, "promote", "--lost", c, "--dry-run", "--skip", "order,rewrite");
-          });
+      assertChangesNothing(() -> {
+        assertThat(picsou(1, "promote", "--lost", c, "--dry-run")).contains("--skip order");
+        assertThat(picsou(1, "promote", "--lost", c))
+            .contains("run: picsou promote --lost %s --skip order,rewrite".formatted(c));
+        assertThat(picsou(1, "promote", c, "--source", a)).doesNotContain("Stop all clients");
+        picsou(0, "promote", "--lost", c, "--dry-run", "--skip", "order,rewrite");
+      });
       assertThat(client.revision()).isEqualTo(revision);
       assertThat(picsou(0, "promote", "--lost", c, "--skip", "order,rewrite"))
           .contains("Verified 42 keys");

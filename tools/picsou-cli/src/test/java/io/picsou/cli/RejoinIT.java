@@ -157,13 +157,12 @@ class RejoinIT {
   }
 
   private void interruptBefore(int transaction) {
-    assertThatThrownBy(
-            () ->
-                rejoin(
-                    transaction,
-                    () -> {
-                      throw new CancellationException();
-                    }))
+    assertThatThrownBy(() ->
+            rejoin(
+                transaction,
+                () -> {
+                  throw new CancellationException();
+                }))
         .isInstanceOf(CancellationException.class);
   }
 

@@ -67,10 +67,9 @@ final class ShrinkSteps {
     Setup setup = scenario.setup();
     List<Fault> faults =
         scenario.faults().stream()
-            .filter(
-                fault ->
-                    fault.victims().stream()
-                        .noneMatch(peer -> peer.side() == side && peer.replica() == last))
+            .filter(fault ->
+                fault.victims().stream()
+                    .noneMatch(peer -> peer.side() == side && peer.replica() == last))
             .toList();
     return scenario.with(faults).with(setup.with(smallerLink));
   }

@@ -46,9 +46,8 @@ class AckCostTest {
     double limit = bytesPerEntry.get(10);
     assertThat(bytesPerEntry)
         .as("bytes per entry and receiver by n: %s", bytesPerEntry)
-        .allSatisfy(
-            (n, bytes) ->
-                assertThat(bytes).isCloseTo(Math.min(n * perSender, limit), withinPercentage(10)));
+        .allSatisfy((n, bytes) ->
+            assertThat(bytes).isCloseTo(Math.min(n * perSender, limit), withinPercentage(10)));
     assertThat(4 * perSender).isLessThan(limit / 2);
   }
 

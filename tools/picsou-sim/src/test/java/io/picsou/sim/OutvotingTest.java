@@ -83,9 +83,8 @@ class OutvotingTest {
         .filter(scenario -> !scenario.cluster(Side.SENDING).hasQuorumStake())
         .map(faults)
         .limit(Integer.getInteger("picsou.histories", 20))
-        .forEach(
-            scenario ->
-                assertThat(Simulation.run(scenario).violation()).as(scenario::describe).isNull());
+        .forEach(scenario ->
+            assertThat(Simulation.run(scenario).violation()).as(scenario::describe).isNull());
   }
 
   /** Gives all senders the gaps of the first one, and trims their logs in every second history. */
@@ -111,15 +110,14 @@ class OutvotingTest {
   private static Scenario withFewestSenders(Scenario scenario) {
     List<Fault> faults =
         scenario.faults().stream()
-            .map(
-                fault ->
-                    fault instanceof Fault.Reconfiguration change
-                        ? new Fault.Reconfiguration(
-                            change.atNanos(),
-                            change.spreadNanos(),
-                            voting(change.next()),
-                            change.restarts())
-                        : fault)
+            .map(fault ->
+                fault instanceof Fault.Reconfiguration change
+                    ? new Fault.Reconfiguration(
+                        change.atNanos(),
+                        change.spreadNanos(),
+                        voting(change.next()),
+                        change.restarts())
+                    : fault)
             .toList();
     return scenario.with(scenario.setup().with(voting(scenario.setup().link()))).with(faults);
   }

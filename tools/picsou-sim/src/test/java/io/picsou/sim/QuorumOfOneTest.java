@@ -40,9 +40,8 @@ class QuorumOfOneTest {
         .filter(scenario -> scenario.setup().options().acks() == LinkOptions.Acks.DURABLE)
         .limit(Integer.getInteger("picsou.histories", 60))
         .map(QuorumOfOneTest::withQuorumOfOne)
-        .forEach(
-            scenario ->
-                assertThat(Simulation.run(scenario).violation()).as(scenario::describe).isNull());
+        .forEach(scenario ->
+            assertThat(Simulation.run(scenario).violation()).as(scenario::describe).isNull());
   }
 
   /**

@@ -127,9 +127,8 @@ final class SteadyLoad {
     Setup setup = new Setup(Strategy.PICSOU, link, options, network, nodes, false);
     List<Workload.Burst> bursts =
         IntStream.range(0, seconds * STEPS_PER_SECOND)
-            .mapToObj(
-                step ->
-                    new Workload.Burst(step * STEP_NANOS, committed(step + 1) - committed(step)))
+            .mapToObj(step ->
+                new Workload.Burst(step * STEP_NANOS, committed(step + 1) - committed(step)))
             .toList();
     Workload workload = new Workload(bursts, entryBytes, entryBytes);
     Profile profile = nicBits == NetworkOptions.UNLIMITED ? Profile.SLOW_LINES : Profile.SLOW_NICS;

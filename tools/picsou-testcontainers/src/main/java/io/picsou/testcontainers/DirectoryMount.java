@@ -35,13 +35,11 @@ final class DirectoryMount {
 
   /** Probes only when the worker is created, because the user's customizer may change its image. */
   void addIfSupported(GenericContainer<?> worker) {
-    worker.withCreateContainerCmdModifier(
-        create -> {
-          if (isSupported.computeIfAbsent(
-              create.getImage(), name -> worksWith(worker.getImage()))) {
-            addTo(create.getHostConfig());
-          }
-        });
+    worker.withCreateContainerCmdModifier(create -> {
+      if (isSupported.computeIfAbsent(create.getImage(), name -> worksWith(worker.getImage()))) {
+        addTo(create.getHostConfig());
+      }
+    });
   }
 
   /** Unlike withFileSystemBind, this pulls no helper image. */

@@ -38,12 +38,11 @@ final class DirectoryRelay {
   private final GenericContainer<?> writer;
   private final Set<String> downloaded = new HashSet<>();
   private final ScheduledExecutorService thread =
-      Executors.newSingleThreadScheduledExecutor(
-          task -> {
-            Thread daemon = new Thread(task, "picsou-directory-relay");
-            daemon.setDaemon(true);
-            return daemon;
-          });
+      Executors.newSingleThreadScheduledExecutor(task -> {
+        Thread daemon = new Thread(task, "picsou-directory-relay");
+        daemon.setDaemon(true);
+        return daemon;
+      });
 
   /** The size and the modification time of each of the writer's files, by its name. */
   private Map<String, String> versions = Map.of();
@@ -60,24 +59,22 @@ final class DirectoryRelay {
   @SuppressWarnings("FutureReturnValueIgnored") // The task records its failures.
   void start() {
     Future<?> seeded =
-        thread.submit(
-            () -> {
-              try (DirectoryUpload seed = new DirectoryUpload(directory, writer)) {
-                // The application may already write and rotate its logs.
-                await()
-                    .atMost(TIMEOUT)
-                    .pollDelay(Duration.ZERO)
-                    .pollInSameThread()
-                    .ignoreExceptions()
-                    .untilAsserted(
-                        () -> {
-                          seed.update(Set.of());
-                          upload.update(Set.of());
-                        });
-              }
-              versions = listWriter();
-              return null;
-            });
+        thread.submit(() -> {
+          try (DirectoryUpload seed = new DirectoryUpload(directory, writer)) {
+            // The application may already write and rotate its logs.
+            await()
+                .atMost(TIMEOUT)
+                .pollDelay(Duration.ZERO)
+                .pollInSameThread()
+                .ignoreExceptions()
+                .untilAsserted(() -> {
+                  seed.update(Set.of());
+                  upload.update(Set.of());
+                });
+          }
+          versions = listWriter();
+          return null;
+        });
     try {
       seeded.get(2 * TIMEOUT.toSeconds(), SECONDS);
     } catch (ExecutionException | TimeoutException e) {
@@ -159,13 +156,12 @@ final class DirectoryRelay {
   /** Copies once more, so that the directory has the last lines of the copies. */
   @SuppressWarnings("FutureReturnValueIgnored") // The files were only read.
   void stop() {
-    thread.submit(
-        () -> {
-          try (upload) {
-            relay();
-          }
-          return null;
-        });
+    thread.submit(() -> {
+      try (upload) {
+        relay();
+      }
+      return null;
+    });
     thread.shutdown();
     try {
       thread.awaitTermination(TIMEOUT.toSeconds(), SECONDS);

@@ -136,9 +136,8 @@ public final class EtcdLink extends EtcdSites<EtcdLink> {
 
   private static Stream<String> failures(ConnectRest worker, List<String> names) {
     return names.stream()
-        .flatMap(
-            name ->
-                worker.failures(name).stream().map(trace -> name + ": " + Diagnosis.causes(trace)));
+        .flatMap(name ->
+            worker.failures(name).stream().map(trace -> name + ": " + Diagnosis.causes(trace)));
   }
 
   private String state() {

@@ -22,9 +22,8 @@ final class LoopbackPorts {
     if (ports != null && Set.of("localhost", LOOPBACK).contains(host)) {
       ports
           .getBindings()
-          .replaceAll(
-              (port, bindings) ->
-                  Stream.of(bindings).map(LoopbackPorts::restrict).toArray(Ports.Binding[]::new));
+          .replaceAll((port, bindings) ->
+              Stream.of(bindings).map(LoopbackPorts::restrict).toArray(Ports.Binding[]::new));
     }
   }
 

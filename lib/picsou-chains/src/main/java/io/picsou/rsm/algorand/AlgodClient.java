@@ -151,12 +151,11 @@ final class AlgodClient {
         sent.thenApply(response -> new Response(response.statusCode(), response.body()))
             .orTimeout(timeout.plus(wait).toNanos(), TimeUnit.NANOSECONDS);
     open.add(answer);
-    answer.whenComplete(
-        (given, failure) -> {
-          open.remove(answer);
-          // Aborts the HTTP exchange after a timeout or cancellation.
-          sent.cancel(true);
-        });
+    answer.whenComplete((given, failure) -> {
+      open.remove(answer);
+      // Aborts the HTTP exchange after a timeout or cancellation.
+      sent.cancel(true);
+    });
     if (closed) {
       answer.cancel(true);
     }

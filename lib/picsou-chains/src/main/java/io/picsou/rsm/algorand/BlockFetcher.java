@@ -331,17 +331,16 @@ final class BlockFetcher {
       checkedFollowerMode = true;
       var unused =
           node.get("/v2/ledger/sync")
-              .thenAccept(
-                  answer -> {
-                    if (answer.isOk()) {
-                      LOG.warn(
-                          "Algorand node {} is in follower mode and paused at its sync round"
-                              + " {}. Advance the sync round (POST /v2/ledger/sync/ROUND), or"
-                              + " use a node that is not a follower",
-                          node,
-                          answer.field("round"));
-                    }
-                  });
+              .thenAccept(answer -> {
+                if (answer.isOk()) {
+                  LOG.warn(
+                      "Algorand node {} is in follower mode and paused at its sync round"
+                          + " {}. Advance the sync round (POST /v2/ledger/sync/ROUND), or"
+                          + " use a node that is not a follower",
+                      node,
+                      answer.field("round"));
+                }
+              });
     }
   }
 

@@ -76,11 +76,10 @@ final class TransactionCommitment {
     }
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     out.writeBytes(MessagePack.mapHead(fields.size()));
-    fields.forEach(
-        (name, value) -> {
-          out.writeBytes(MessagePack.key(name));
-          out.writeBytes(value);
-        });
+    fields.forEach((name, value) -> {
+      out.writeBytes(MessagePack.key(name));
+      out.writeBytes(value);
+    });
     return Hashes.of("TX", out.toByteArray());
   }
 

@@ -162,13 +162,12 @@ final class CommitTally {
   void drop(long below) {
     floor = Math.max(floor, below);
     Map<Long, Slot> old = open.headMap(floor);
-    old.forEach(
-        (sequence, slot) -> {
-          bytes -= slot.bytes;
-          slot.proposals.clear();
-          limitChoices(slot);
-          remember(sequence, slot);
-        });
+    old.forEach((sequence, slot) -> {
+      bytes -= slot.bytes;
+      slot.proposals.clear();
+      limitChoices(slot);
+      remember(sequence, slot);
+    });
     old.clear();
   }
 

@@ -68,9 +68,8 @@ class AlgorandLogReaderIT {
         .atMost(Duration.ofSeconds(20))
         .pollInterval(Duration.ofMillis(1))
         .pollInSameThread()
-        .until(
-            () ->
-                position.sequence() >= last || (readOnce() != null && position.sequence() >= last));
+        .until(() ->
+            position.sequence() >= last || (readOnce() != null && position.sequence() >= last));
   }
 
   private void assertRead(int first, int last) {

@@ -22,11 +22,10 @@ final class MessagePackWriter {
     if (value instanceof Map<?, ?> map) {
       head(0x80, 0xde, map.size());
       new TreeMap<>(map)
-          .forEach(
-              (key, each) -> {
-                write(key);
-                write(each);
-              });
+          .forEach((key, each) -> {
+            write(key);
+            write(each);
+          });
     } else if (value instanceof List<?> list) {
       head(0x90, 0xdc, list.size());
       list.forEach(this::write);

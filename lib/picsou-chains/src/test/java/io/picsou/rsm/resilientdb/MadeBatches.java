@@ -32,29 +32,27 @@ public final class MadeBatches {
   }
 
   static byte[] message(int type, Batch batch, long view, int sender) {
-    return encode(
-        out -> {
-          out.writeInt32(1, type);
-          if (type == Message.PROPOSAL) {
-            out.writeByteArray(2, batch.data());
-          }
-          out.writeUInt64(4, view);
-          out.writeUInt64(5, batch.sequence());
-          out.writeByteArray(6, batch.hash());
-          out.writeInt32(7, sender);
-          out.writeInt64(8, 5);
-          out.writeBool(9, false);
-        });
+    return encode(out -> {
+      out.writeInt32(1, type);
+      if (type == Message.PROPOSAL) {
+        out.writeByteArray(2, batch.data());
+      }
+      out.writeUInt64(4, view);
+      out.writeUInt64(5, batch.sequence());
+      out.writeByteArray(6, batch.hash());
+      out.writeInt32(7, sender);
+      out.writeInt64(8, 5);
+      out.writeBool(9, false);
+    });
   }
 
   /** A node's signature of a message, which the replica that logs it has verified. */
   static byte[] signature(int signer) {
-    return encode(
-        out -> {
-          out.writeInt32(1, 2);
-          out.writeInt64(2, signer);
-          out.writeByteArray(3, new byte[64]);
-        });
+    return encode(out -> {
+      out.writeInt32(1, 2);
+      out.writeInt64(2, signer);
+      out.writeByteArray(3, new byte[64]);
+    });
   }
 
   /**
@@ -64,12 +62,11 @@ public final class MadeBatches {
    */
   static byte[] answer(List<Batch> batches, boolean withHashes) {
     byte[] response =
-        encode(
-            out -> {
-              for (Batch batch : batches) {
-                out.writeByteArray(1, encode(request -> write(batch, withHashes, request)));
-              }
-            });
+        encode(out -> {
+          for (Batch batch : batches) {
+            out.writeByteArray(1, encode(request -> write(batch, withHashes, request)));
+          }
+        });
     return batches.isEmpty() ? response : encode(out -> out.writeByteArray(1, response));
   }
 

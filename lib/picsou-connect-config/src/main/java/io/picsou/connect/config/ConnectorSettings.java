@@ -102,10 +102,9 @@ public final class ConnectorSettings {
   private static boolean isStandaloneWorkerStarting() {
     return Thread.getAllStackTraces().values().stream()
         .flatMap(Arrays::stream)
-        .anyMatch(
-            frame ->
-                frame.getClassName().equals("org.apache.kafka.connect.cli.ConnectStandalone")
-                    && frame.getMethodName().equals("processExtraArgs"));
+        .anyMatch(frame ->
+            frame.getClassName().equals("org.apache.kafka.connect.cli.ConnectStandalone")
+                && frame.getMethodName().equals("processExtraArgs"));
   }
 
   /** While a worker is starting, the misspellings that {@link #parse} tolerates are no errors. */
@@ -134,14 +133,12 @@ public final class ConnectorSettings {
     Map<String, String> unknown = UnknownSettings.find(definition.names(), settings.keySet());
     unknown
         .keySet()
-        .removeIf(
-            key ->
-                !UnknownSettings.hasPicsouPrefix(key)
-                    && (!isGuardedTypo(key, settings) || starting.getAsBoolean()));
+        .removeIf(key ->
+            !UnknownSettings.hasPicsouPrefix(key)
+                && (!isGuardedTypo(key, settings) || starting.getAsBoolean()));
     // The worker only counts errors at defined keys, so these are reported at the most similar one.
-    unknown.forEach(
-        (key, message) ->
-            values.get(UnknownSettings.nearest(definition.names(), key)).addErrorMessage(message));
+    unknown.forEach((key, message) ->
+        values.get(UnknownSettings.nearest(definition.names(), key)).addErrorMessage(message));
     return new Config(new ArrayList<>(values.values()));
   }
 

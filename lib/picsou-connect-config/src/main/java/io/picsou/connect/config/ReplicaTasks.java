@@ -54,12 +54,11 @@ public final class ReplicaTasks {
       return List.of(settings);
     }
     return IntStream.range(0, replicas)
-        .mapToObj(
-            replica -> {
-              Map<String, String> own = new HashMap<>(settings);
-              own.put(REPLICA, Integer.toString(replica));
-              return Map.copyOf(own);
-            })
+        .mapToObj(replica -> {
+          Map<String, String> own = new HashMap<>(settings);
+          own.put(REPLICA, Integer.toString(replica));
+          return Map.copyOf(own);
+        })
         .toList();
   }
 

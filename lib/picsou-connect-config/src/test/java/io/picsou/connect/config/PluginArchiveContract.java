@@ -66,9 +66,8 @@ public abstract class PluginArchiveContract {
   @Test
   void omitsLibrariesThatTheWorkerProvides() throws IOException {
     assertThat(files())
-        .noneMatch(
-            file ->
-                file.matches(".*/(kafka|connect-api|connect-json|slf4j|lz4|snappy|log4j)[^/]*jar"));
+        .noneMatch(file ->
+            file.matches(".*/(kafka|connect-api|connect-json|slf4j|lz4|snappy|log4j)[^/]*jar"));
   }
 
   @Test

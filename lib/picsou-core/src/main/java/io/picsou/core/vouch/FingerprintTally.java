@@ -85,10 +85,8 @@ public final class FingerprintTally {
     for (LogFingerprint other : contradictingCopy.values()) {
       long stake =
           link.sending()
-              .stakeOf(
-                  id ->
-                      contradictingCopy.containsKey(id)
-                          && contradictingCopy.get(id).matches(other));
+              .stakeOf(id ->
+                  contradictingCopy.containsKey(id) && contradictingCopy.get(id).matches(other));
       if (adopted.matches(other)
           && (votes() ? stake >= link.sending().honestStake() : isMajority(stake))) {
         return other;

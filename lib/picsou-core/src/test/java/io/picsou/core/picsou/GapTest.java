@@ -59,11 +59,10 @@ class GapTest {
 
     assertThat(messages(sender, Message.Probe.class))
         .singleElement()
-        .satisfies(
-            probe -> {
-              assertThat(probe.unavailable()).isEqualTo(2);
-              assertThat(probe.snapshotStarts()).containsExactly(START);
-            });
+        .satisfies(probe -> {
+          assertThat(probe.unavailable()).isEqualTo(2);
+          assertThat(probe.snapshotStarts()).containsExactly(START);
+        });
     has(2, 1, 2);
     assertThat(messages(sender, Message.Probe.class)).as("at once again").isEmpty();
   }

@@ -110,10 +110,8 @@ class StripeCutterTest {
   private static Frame frame(int[] sizes, int from, int to) {
     return Frame.of(
         IntStream.range(from, to)
-            .mapToObj(
-                i ->
-                    new Entry(
-                        i + 1L, null, new byte[sizes[i] - EntryCodec.OVERHEAD_BYTES], List.of()))
+            .mapToObj(i ->
+                new Entry(i + 1L, null, new byte[sizes[i] - EntryCodec.OVERHEAD_BYTES], List.of()))
             .toList());
   }
 }

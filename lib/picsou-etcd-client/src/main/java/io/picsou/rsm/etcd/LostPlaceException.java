@@ -43,10 +43,9 @@ public final class LostPlaceException extends HistoryUnavailableException {
   }
 
   static void run(Action action) throws InterruptedException {
-    call(
-        () -> {
-          action.run();
-          return null;
-        });
+    call(() -> {
+      action.run();
+      return null;
+    });
   }
 }

@@ -226,13 +226,12 @@ public final class EtcdCluster implements AutoCloseable {
     Awaitility.await("a change of member " + member)
         .pollInterval(Duration.ofMillis(500))
         .ignoreExceptions()
-        .until(
-            () -> {
-              if (memberLine(member).isEmpty() == listed) {
-                change.run();
-              }
-              return true;
-            });
+        .until(() -> {
+          if (memberLine(member).isEmpty() == listed) {
+            change.run();
+          }
+          return true;
+        });
   }
 
   /** Returns a member's line in etcd's list, or an empty string. */

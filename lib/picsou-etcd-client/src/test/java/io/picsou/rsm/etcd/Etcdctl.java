@@ -113,12 +113,11 @@ public final class Etcdctl {
     command.addAll(List.of("--endpoints", cluster.endpoint(member)));
     command.addAll(List.of("--command-timeout=30s", "--dial-timeout=30s"));
     Map<String, String> settings = cluster.clientSettings();
-    FLAGS.forEach(
-        (setting, flag) -> {
-          if (settings.containsKey(setting)) {
-            command.add("--" + flag + "=" + settings.get(setting));
-          }
-        });
+    FLAGS.forEach((setting, flag) -> {
+      if (settings.containsKey(setting)) {
+        command.add("--" + flag + "=" + settings.get(setting));
+      }
+    });
     command.addAll(List.of(words));
     return run(command);
   }

@@ -50,21 +50,20 @@ final class ModelSource {
     long revision = revision() + 1;
     TreeMap<ByteString, KeyValue> keys = new TreeMap<>(history.lastEntry().getValue().keys());
     List<Event> events = new ArrayList<>();
-    changes.forEach(
-        (key, value) -> {
-          KeyValue before = keys.remove(key);
-          KeyValue.Builder now = KeyValue.newBuilder().setKey(key).setModRevision(revision);
-          if (value != null) {
-            now.setValue(value);
-            now.setCreateRevision(before == null ? revision : before.getCreateRevision());
-            now.setVersion(before == null ? 1 : before.getVersion() + 1);
-            keys.put(key, now.build());
-          }
-          if (value != null || before != null) {
-            Event.EventType type = value == null ? Event.EventType.DELETE : Event.EventType.PUT;
-            events.add(Event.newBuilder().setType(type).setKv(now).build());
-          }
-        });
+    changes.forEach((key, value) -> {
+      KeyValue before = keys.remove(key);
+      KeyValue.Builder now = KeyValue.newBuilder().setKey(key).setModRevision(revision);
+      if (value != null) {
+        now.setValue(value);
+        now.setCreateRevision(before == null ? revision : before.getCreateRevision());
+        now.setVersion(before == null ? 1 : before.getVersion() + 1);
+        keys.put(key, now.build());
+      }
+      if (value != null || before != null) {
+        Event.EventType type = value == null ? Event.EventType.DELETE : Event.EventType.PUT;
+        events.add(Event.newBuilder().setType(type).setKv(now).build());
+      }
+    });
     if (!events.isEmpty()) {
       history.put(revision, new State(keys, events));
     }
@@ -136,12 +135,11 @@ final class ModelSource {
         .lastEntry()
         .getValue()
         .keys()
-        .forEach(
-            (key, kv) -> {
-              if (replicatedKeys.contains(key)) {
-                content.put(key, kv.getValue());
-              }
-            });
+        .forEach((key, kv) -> {
+          if (replicatedKeys.contains(key)) {
+            content.put(key, kv.getValue());
+          }
+        });
     return content;
   }
 }

@@ -73,11 +73,10 @@ class DeprecatedEtcdTypesIT {
           place = reader.place(frame.last());
           eventually()
               .ignoreException(UnansweredException.class)
-              .untilAsserted(
-                  () -> {
-                    applier.apply(frame);
-                    applier.flush();
-                  });
+              .untilAsserted(() -> {
+                applier.apply(frame);
+                applier.flush();
+              });
         }
       }
 

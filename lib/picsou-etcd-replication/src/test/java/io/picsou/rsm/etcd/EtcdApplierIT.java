@@ -47,10 +47,8 @@ class EtcdApplierIT extends SharedMemberFixture {
   private static EtcdRevision puts(String prefix, int count) {
     return new EtcdRevision(
         IntStream.range(0, count)
-            .mapToObj(
-                i ->
-                    EtcdRevision.Operation.put(
-                        EtcdClient.bytes(prefix + i), EtcdClient.bytes("v" + i)))
+            .mapToObj(i ->
+                EtcdRevision.Operation.put(EtcdClient.bytes(prefix + i), EtcdClient.bytes("v" + i)))
             .toList());
   }
 
@@ -284,11 +282,10 @@ class EtcdApplierIT extends SharedMemberFixture {
       assertThat(client.revision()).isEqualTo(before + 1);
       applier.apply(frame(6, List.of(nothing)));
       Awaitility.await()
-          .untilAsserted(
-              () -> {
-                applier.keepUp();
-                assertThat(applier.applied()).isEqualTo(6);
-              });
+          .untilAsserted(() -> {
+            applier.keepUp();
+            assertThat(applier.applied()).isEqualTo(6);
+          });
     }
   }
 

@@ -110,19 +110,18 @@ class EtcdLaggingMemberIT {
    * seconds. It may never answer if its leader changes meanwhile, even though the change was made.
    */
   private static void changeMembers(ManagedChannel channel, String url, boolean add) {
-    awaitAccepted(
-        () -> {
-          ClusterGrpc.ClusterBlockingStub members =
-              ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(5, TimeUnit.SECONDS);
-          List<Member> listed = listed(members, url);
-          if (add && listed.isEmpty()) {
-            members.memberAdd(MemberAddRequest.newBuilder().addPeerURLs(url).build());
-          }
-          for (Member old : add ? List.<Member>of() : listed) {
-            members.memberRemove(MemberRemoveRequest.newBuilder().setID(old.getID()).build());
-          }
-          return listed(members, url).isEmpty() == add ? null : url;
-        });
+    awaitAccepted(() -> {
+      ClusterGrpc.ClusterBlockingStub members =
+          ClusterGrpc.newBlockingStub(channel).withDeadlineAfter(5, TimeUnit.SECONDS);
+      List<Member> listed = listed(members, url);
+      if (add && listed.isEmpty()) {
+        members.memberAdd(MemberAddRequest.newBuilder().addPeerURLs(url).build());
+      }
+      for (Member old : add ? List.<Member>of() : listed) {
+        members.memberRemove(MemberRemoveRequest.newBuilder().setID(old.getID()).build());
+      }
+      return listed(members, url).isEmpty() == add ? null : url;
+    });
   }
 
   private static List<Member> listed(ClusterGrpc.ClusterBlockingStub members, String peerUrl) {

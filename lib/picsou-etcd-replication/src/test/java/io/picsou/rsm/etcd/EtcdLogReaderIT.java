@@ -209,11 +209,10 @@ class EtcdLogReaderIT {
   void closeEndsAWaitingRead() throws Exception {
     EtcdLogReader reader = open(0);
     Thread closer =
-        new Thread(
-            () -> {
-              Awaitility.await().until(() -> reader.clusterId() != null);
-              reader.close();
-            });
+        new Thread(() -> {
+          Awaitility.await().until(() -> reader.clusterId() != null);
+          reader.close();
+        });
     closer.start();
     Frame frame = reader.read(1, Duration.ofSeconds(60));
     closer.join();

@@ -51,11 +51,10 @@ class EtcdRequestsIT {
     Awaitility.await()
         .atMost(Duration.ofSeconds(60))
         .ignoreExceptionsMatching(e -> e instanceof RsmException rsm && rsm.retriable())
-        .until(
-            () -> {
-              applier.keepUp();
-              return true;
-            });
+        .until(() -> {
+          applier.keepUp();
+          return true;
+        });
   }
 
   private static void succeed(StreamObserver<RangeResponse> observer) {
@@ -83,14 +82,13 @@ class EtcdRequestsIT {
     failures.add(Status.UNAVAILABLE.withDescription("etcdserver: request timed out"));
     failures.add(Status.DEADLINE_EXCEEDED);
     try (FakeMember member =
-            new FakeMember(
-                observer -> {
-                  if (failures.isEmpty()) {
-                    succeed(observer);
-                  } else {
-                    observer.onError(failures.remove().asException());
-                  }
-                });
+            new FakeMember(observer -> {
+              if (failures.isEmpty()) {
+                succeed(observer);
+              } else {
+                observer.onError(failures.remove().asException());
+              }
+            });
         EtcdApplier applier =
             EtcdApplier.prepare(
                 ReaderRun.config(

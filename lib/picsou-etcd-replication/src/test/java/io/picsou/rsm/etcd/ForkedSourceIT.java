@@ -164,10 +164,9 @@ class ForkedSourceIT {
     write(1, "/last", 1);
     try (EtcdClient source = from.client(1)) {
       await()
-          .until(
-              () ->
-                  source.get("picsou/applied/timeline/a").getModRevision() == source.revision()
-                      && checkpoint() == source.revision() - 1);
+          .until(() ->
+              source.get("picsou/applied/timeline/a").getModRevision() == source.revision()
+                  && checkpoint() == source.revision() - 1);
       copy.close();
       source.compact(source.revision());
     }

@@ -164,15 +164,14 @@ class GrpcProxyIT {
     Etcdctl.addUser(cluster, "guest", List.of("own/"), List.of());
     Etcdctl.enableAuthentication(cluster);
     Map.of("secret", "permission denied", "wrong", "login refused")
-        .forEach(
-            (password, message) -> {
-              try (EtcdLogReader reader = EtcdLogReader.open(guest(password), EtcdOffset.START)) {
-                assertThatThrownBy(() -> ReaderRun.entries(reader, 1))
-                    .hasMessageContaining(message)
-                    .isInstanceOfSatisfying(
-                        RsmException.class, e -> assertThat(e.retriable()).isFalse());
-              }
-            });
+        .forEach((password, message) -> {
+          try (EtcdLogReader reader = EtcdLogReader.open(guest(password), EtcdOffset.START)) {
+            assertThatThrownBy(() -> ReaderRun.entries(reader, 1))
+                .hasMessageContaining(message)
+                .isInstanceOfSatisfying(
+                    RsmException.class, e -> assertThat(e.retriable()).isFalse());
+          }
+        });
   }
 
   /** The restart invalidates the token, so etcd cancels the watch when the proxy resumes it. */
@@ -210,15 +209,14 @@ class GrpcProxyIT {
     await()
         .pollInSameThread()
         .atMost(Duration.ofSeconds(60))
-        .until(
-            () -> {
-              LastRevision last = new LastRevision(read.get(read.size() - 1), 0);
-              List<RevisionEvents> next = watch.next(last, Duration.ofMillis(50));
-              if (next != null) {
-                next.forEach(each -> read.add(each.revision()));
-              }
-              return read.get(read.size() - 1) >= until;
-            });
+        .until(() -> {
+          LastRevision last = new LastRevision(read.get(read.size() - 1), 0);
+          List<RevisionEvents> next = watch.next(last, Duration.ofMillis(50));
+          if (next != null) {
+            next.forEach(each -> read.add(each.revision()));
+          }
+          return read.get(read.size() - 1) >= until;
+        });
     return read.subList(1, read.size());
   }
 

@@ -54,11 +54,8 @@ class HeartbeatIT {
       for (LogCopy other : List.of(second, silent)) {
         eventually(() -> other.offset().sequence() >= first.offset().sequence());
         other.close();
-        first.entries.forEach(
-            (sequence, entry) ->
-                assertThat(other.entries.get(sequence))
-                    .usingRecursiveComparison()
-                    .isEqualTo(entry));
+        first.entries.forEach((sequence, entry) ->
+            assertThat(other.entries.get(sequence)).usingRecursiveComparison().isEqualTo(entry));
       }
       assertThat(source.get(HEARTBEAT).getVersion())
           .isLessThanOrEqualTo(2 + (System.currentTimeMillis() - begin) / 1_000);

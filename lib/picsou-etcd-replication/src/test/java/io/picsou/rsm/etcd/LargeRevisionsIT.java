@@ -85,10 +85,9 @@ class LargeRevisionsIT {
   private void awaitCopy() {
     String now = Long.toString(atA.revision());
     atA.put("last", now);
-    await(
-        () ->
-            now.equals(atB.content("last").get("last"))
-                && !atB.content("picsou/applied/state/").containsValue("v1 incomplete"));
+    await(() ->
+        now.equals(atB.content("last").get("last"))
+            && !atB.content("picsou/applied/state/").containsValue("v1 incomplete"));
     assertThat(atB.count("picsou/applied/partial/")).isZero();
     assertThat(atB.count(PODS)).isEqualTo(atA.count(PODS));
   }
@@ -127,10 +126,8 @@ class LargeRevisionsIT {
     copies.forEach(LogCopy::close);
     assertThat(SnapshotIT.data(atB)).containsOnlyKeys("stays", "last");
     assertThat(one.entries.values()).allMatch(each -> EntryCodec.encodedBytes(each) < limit);
-    other.entries.forEach(
-        (sequence, entry) ->
-            assertThat(one.entries.getOrDefault(sequence, entry).payload())
-                .isEqualTo(entry.payload()));
+    other.entries.forEach((sequence, entry) ->
+        assertThat(one.entries.getOrDefault(sequence, entry).payload()).isEqualTo(entry.payload()));
   }
 
   @Test

@@ -35,23 +35,21 @@ class LogLeasesIT {
   private static String text(Entry entry) {
     List<String> headers =
         entry.headers().stream()
-            .map(
-                each ->
-                    each.name()
-                        + "="
-                        + (each.value() == null
-                            ? ""
-                            : new String(each.value(), StandardCharsets.US_ASCII)))
+            .map(each ->
+                each.name()
+                    + "="
+                    + (each.value() == null
+                        ? ""
+                        : new String(each.value(), StandardCharsets.US_ASCII)))
             .toList();
     return headers + " " + Arrays.toString(entry.payload());
   }
 
   private static void awaitEnd(EtcdClient client, LogCopy... replicas) {
     await()
-        .until(
-            () ->
-                Arrays.stream(replicas)
-                    .allMatch(each -> each.offset().sequence() == client.revision() - 1));
+        .until(() ->
+            Arrays.stream(replicas)
+                .allMatch(each -> each.offset().sequence() == client.revision() - 1));
   }
 
   @Test
@@ -100,13 +98,8 @@ class LogLeasesIT {
       try (LogCopy switching = upgraded.with(cluster, 0, null, EtcdConfig.LEASES, "true").start();
           LogCopy other = upgraded.with(cluster, 0, null)) {
         await()
-            .until(
-                () ->
-                    client
-                        .get("picsou/applied/snapshot/a")
-                        .getValue()
-                        .toStringUtf8()
-                        .endsWith(" end"));
+            .until(() ->
+                client.get("picsou/applied/snapshot/a").getValue().toStringUtf8().endsWith(" end"));
         awaitEnd(client, switching, other.start());
         assertThat(entries(other)).isEqualTo(entries(switching));
         assertThat(entries(other).toString()).contains("picsou.leases=0:", ":600");

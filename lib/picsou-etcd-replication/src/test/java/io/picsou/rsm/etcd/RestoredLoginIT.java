@@ -58,8 +58,7 @@ class RestoredLoginIT {
     await()
         .atMost(Duration.ofSeconds(30))
         .ignoreExceptionsInstanceOf(RsmException.class)
-        .until(
-            () ->
-                requests.get("reading", EtcdClient.bytes("k" + keys.incrementAndGet()), 0) != null);
+        .until(() ->
+            requests.get("reading", EtcdClient.bytes("k" + keys.incrementAndGet()), 0) != null);
   }
 }

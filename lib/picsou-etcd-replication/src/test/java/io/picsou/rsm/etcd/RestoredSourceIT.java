@@ -162,10 +162,9 @@ class RestoredSourceIT {
         EtcdLogReader.open(config, ReaderOptions.of("new"), EtcdOffset.START)) {
       reader.requireBegunLog(begunAfter);
       await()
-          .untilAsserted(
-              () ->
-                  assertThatThrownBy(() -> reader.read(1, Duration.ofMillis(100)))
-                      .hasMessageContaining("wiped"));
+          .untilAsserted(() ->
+              assertThatThrownBy(() -> reader.read(1, Duration.ofMillis(100)))
+                  .hasMessageContaining("wiped"));
     }
     assertThat(source.revision()).isEqualTo(revision);
   }

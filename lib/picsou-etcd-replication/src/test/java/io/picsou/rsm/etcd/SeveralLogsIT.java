@@ -79,11 +79,10 @@ class SeveralLogsIT {
     long revision = client.put("/shop/2", "2");
     await()
         .failFast(() -> assertThat(log.failure()).isNull())
-        .until(
-            () -> {
-              EtcdOffset offset = log.offset();
-              return offset.sequence() - (offset.shift() == null ? -1 : offset.shift()) >= revision;
-            });
+        .until(() -> {
+          EtcdOffset offset = log.offset();
+          return offset.sequence() - (offset.shift() == null ? -1 : offset.shift()) >= revision;
+        });
   }
 
   @Test

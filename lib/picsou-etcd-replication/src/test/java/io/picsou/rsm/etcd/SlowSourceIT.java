@@ -57,10 +57,9 @@ class SlowSourceIT {
 
       AtomicLong framesWithLeases = new AtomicLong();
       await("frames arrive although none is full")
-          .until(
-              () ->
-                  hasLeases(reader.read(Integer.MAX_VALUE, FSYNC))
-                      && framesWithLeases.incrementAndGet() == FRAMES);
+          .until(() ->
+              hasLeases(reader.read(Integer.MAX_VALUE, FSYNC))
+                  && framesWithLeases.incrementAndGet() == FRAMES);
       assertThat(writes).isNotDone();
     } finally {
       writer.shutdownNow();

@@ -131,20 +131,19 @@ class SnapshotIT {
     fill(500, 5_000);
     AtomicBoolean done = new AtomicBoolean();
     Thread compactions =
-        new Thread(
-            () -> {
-              try (EtcdClient client = new EtcdClient(from.endpoint(0))) {
-                for (int i = 0; !done.get(); i++) {
-                  client.put("k%04d".formatted(i % 600), "new" + i);
-                  if (i % 20 == 0) {
-                    client.compact(client.revision());
-                  }
-                  Thread.sleep(10);
-                }
-              } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+        new Thread(() -> {
+          try (EtcdClient client = new EtcdClient(from.endpoint(0))) {
+            for (int i = 0; !done.get(); i++) {
+              client.put("k%04d".formatted(i % 600), "new" + i);
+              if (i % 20 == 0) {
+                client.compact(client.revision());
               }
-            });
+              Thread.sleep(10);
+            }
+          } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+          }
+        });
     compactions.start();
     copy.start();
     try {

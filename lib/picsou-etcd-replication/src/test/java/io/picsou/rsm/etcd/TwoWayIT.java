@@ -51,11 +51,10 @@ class TwoWayIT {
   private Map<String, String> settled(String what) {
     Awaitility.await(what)
         .atMost(Duration.ofSeconds(60))
-        .failFast(
-            () -> {
-              assertThat(fromA.failure()).as(what).isNull();
-              assertThat(fromB.failure()).as(what).isNull();
-            })
+        .failFast(() -> {
+          assertThat(fromA.failure()).as(what).isNull();
+          assertThat(fromB.failure()).as(what).isNull();
+        })
         .until(this::isQuiet);
     Map<String, String> content = SnapshotIT.data(atA);
     assertThat(SnapshotIT.data(atB)).as(what).isEqualTo(content);

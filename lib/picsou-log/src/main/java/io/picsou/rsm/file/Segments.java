@@ -166,11 +166,10 @@ final class Segments {
         disk.forceDirectory(log);
         unsaved
             .keySet()
-            .forEach(
-                file ->
-                    LOG.warn(
-                        "{} cannot be written, so the deleted entries no longer identify the log",
-                        file));
+            .forEach(file ->
+                LOG.warn(
+                    "{} cannot be written, so the deleted entries no longer identify the log",
+                    file));
       }
       return first;
     }

@@ -222,14 +222,13 @@ class FileLogReaderTest {
     Logs.write(log, entries.subList(0, 1));
     FileLogReader reader = FileLogReader.open(log, 1);
     CompletableFuture<Frame> waiting =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return reader.read(1, Duration.ofDays(1_000_000));
-              } catch (InterruptedException e) {
-                throw new AssertionError(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            return reader.read(1, Duration.ofDays(1_000_000));
+          } catch (InterruptedException e) {
+            throw new AssertionError(e);
+          }
+        });
     reader.close();
     assertThat(waiting.get(30, TimeUnit.SECONDS)).isNull();
     assertThat(reader.read(1, Logs.LONG)).isNull();
@@ -243,12 +242,11 @@ class FileLogReaderTest {
       Thread.currentThread().interrupt();
       List<Entry> read = new ArrayList<>();
       assertThatExceptionOfType(InterruptedException.class)
-          .isThrownBy(
-              () -> {
-                while (true) {
-                  read.addAll(reader.read(10_000, Logs.LONG).entries());
-                }
-              });
+          .isThrownBy(() -> {
+            while (true) {
+              read.addAll(reader.read(10_000, Logs.LONG).entries());
+            }
+          });
       assertThat(Thread.currentThread().isInterrupted()).isFalse();
       read.addAll(Logs.readAll(reader, 10_000));
       Logs.assertSame(read, entries.subList(1, COUNT));

@@ -158,12 +158,11 @@ class LogCrashTest {
     List<Entry> read = new ArrayList<>();
     try (FileLogReader reader = FileLogReader.open(log, 0)) {
       assertThatExceptionOfType(CorruptLogException.class)
-          .isThrownBy(
-              () -> {
-                while (true) {
-                  read.addAll(reader.read(300, Logs.NOW).entries());
-                }
-              })
+          .isThrownBy(() -> {
+            while (true) {
+              read.addAll(reader.read(300, Logs.NOW).entries());
+            }
+          })
           .withMessageContaining(
               "%s is damaged: record %d at byte %d", log, intact.size() + 1, offset)
           .withMessageContaining("Restore the file");

@@ -257,16 +257,15 @@ class RotationHistoryTest {
       }
       operationsPerStep = 2 << random.nextInt(7);
       rotating =
-          new SteppedProgram(
-              beforeStep -> {
-                for (int count = random.nextInt(2); count >= 0; count--) {
-                  rotate(beforeStep);
-                  beforeStep.look();
-                  if (random.nextBoolean()) {
-                    append();
-                  }
-                }
-              });
+          new SteppedProgram(beforeStep -> {
+            for (int count = random.nextInt(2); count >= 0; count--) {
+              rotate(beforeStep);
+              beforeStep.look();
+              if (random.nextBoolean()) {
+                append();
+              }
+            }
+          });
       // A rotator finishes before a source gives up, which takes three seconds.
       for (int poll = 0; poll < 10 && rotating != null && !rotating.hasEnded(); poll++) {
         rotating.step(random.nextInt(4));

@@ -24,11 +24,10 @@ final class SteppedProgram {
   private void run(Body body) {
     mayRun.acquireUninterruptibly();
     try {
-      body.run(
-          () -> {
-            hasPaused.release();
-            mayRun.acquireUninterruptibly();
-          });
+      body.run(() -> {
+        hasPaused.release();
+        mayRun.acquireUninterruptibly();
+      });
     } catch (IOException | RuntimeException e) {
       failure = e;
     }

@@ -70,11 +70,10 @@ class UnwrittenPagesTest {
   /** Some lines are longer than a block of the scanners. */
   private static List<Entry> lines(int count, Random random) {
     return LongStream.rangeClosed(1, count)
-        .mapToObj(
-            k -> {
-              int length = random.nextInt(random.nextInt(1_000) == 0 ? 600_000 : 200);
-              return Entry.of(k, (k + "x".repeat(length)).getBytes(UTF_8));
-            })
+        .mapToObj(k -> {
+          int length = random.nextInt(random.nextInt(1_000) == 0 ? 600_000 : 200);
+          return Entry.of(k, (k + "x".repeat(length)).getBytes(UTF_8));
+        })
         .toList();
   }
 

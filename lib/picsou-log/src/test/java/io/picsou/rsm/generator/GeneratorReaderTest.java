@@ -85,14 +85,13 @@ class GeneratorReaderTest {
   void closingEndsAWaitAtTheLimit() throws Exception {
     GeneratorReader reader = GeneratorReader.open(10, 0, 0);
     CompletableFuture<Frame> waiting =
-        CompletableFuture.supplyAsync(
-            () -> {
-              try {
-                return reader.read(1, Duration.ofDays(1_000_000));
-              } catch (InterruptedException e) {
-                throw new AssertionError(e);
-              }
-            });
+        CompletableFuture.supplyAsync(() -> {
+          try {
+            return reader.read(1, Duration.ofDays(1_000_000));
+          } catch (InterruptedException e) {
+            throw new AssertionError(e);
+          }
+        });
     reader.close();
     assertThat(waiting.get(30, TimeUnit.SECONDS)).isNull();
   }

@@ -228,11 +228,10 @@ class PaperTest {
     start(CRASH);
     Peer lagging = Peer.receiver(3);
     // Until it asks its peers, it hears nothing but the senders' QUACKs.
-    drop(
-        sent ->
-            sent.to().equals(lagging)
-                && !(sent.message() instanceof Message.Probe)
-                && (carries(sent, 1) || messages(Message.Fetch.class).isEmpty()));
+    drop(sent ->
+        sent.to().equals(lagging)
+            && !(sent.message() instanceof Message.Probe)
+            && (carries(sent, 1) || messages(Message.Fetch.class).isEmpty()));
     transfer(1);
 
     assertThat(messages(Message.Fetch.class)).extracting(Sent::from).containsOnly(lagging);

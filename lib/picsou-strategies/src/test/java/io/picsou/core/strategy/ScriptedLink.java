@@ -72,11 +72,10 @@ final class ScriptedLink {
   private final Random random;
   private final Map<Long, Frame> log = new HashMap<>();
   private final PriorityQueue<Event> events =
-      new PriorityQueue<>(
-          (a, b) ->
-              a.atNanos != b.atNanos
-                  ? Long.compare(a.atNanos, b.atNanos)
-                  : Long.compare(a.order, b.order));
+      new PriorityQueue<>((a, b) ->
+          a.atNanos != b.atNanos
+              ? Long.compare(a.atNanos, b.atNanos)
+              : Long.compare(a.order, b.order));
   private final List<Node> senders = new ArrayList<>();
   private final List<Node> receivers = new ArrayList<>();
   private long now = 1;

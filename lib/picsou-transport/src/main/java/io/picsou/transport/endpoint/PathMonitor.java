@@ -82,11 +82,10 @@ final class PathMonitor {
   private void logPriorities(List<Integer> before, List<Integer> after) {
     after.stream()
         .filter(id -> !before.contains(id))
-        .forEach(
-            id ->
-                warnings.accept(
-                    "limits new entries to a quarter of their rate while receiver %d catches up, because the link is saturated"
-                        .formatted(id)));
+        .forEach(id ->
+            warnings.accept(
+                "limits new entries to a quarter of their rate while receiver %d catches up, because the link is saturated"
+                    .formatted(id)));
     before.stream()
         .filter(id -> !after.contains(id))
         .forEach(id -> log.accept("no longer limits new entries for receiver " + id));

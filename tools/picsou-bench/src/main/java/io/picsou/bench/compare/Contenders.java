@@ -35,9 +35,7 @@ public final class Contenders {
     return Stream.concat(strategies().map(LinkContender::new), Stream.of(new KafkaContender()))
         .filter(contender -> contender.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "there is no system " + name + "; there are " + names()));
+        .orElseThrow(() ->
+            new IllegalArgumentException("there is no system " + name + "; there are " + names()));
   }
 }

@@ -85,15 +85,14 @@ record LinkContender(Strategy strategy) implements Contender {
     List<Integer> ports = LocalPorts.next(clusters.size(cluster));
     String name = ClusterOptions.NAMES.get(cluster);
     return IntStream.range(0, ports.size())
-        .mapToObj(
-            i ->
-                i
-                    + "@"
-                    + sites.replica(name, i).address()
-                    + ":"
-                    + ports.get(i)
-                    + "*"
-                    + clusters.stake(i))
+        .mapToObj(i ->
+            i
+                + "@"
+                + sites.replica(name, i).address()
+                + ":"
+                + ports.get(i)
+                + "*"
+                + clusters.stake(i))
         .collect(Collectors.joining(","));
   }
 

@@ -84,9 +84,8 @@ final class Measurement {
     return last().committed().isEmpty()
         ? null
         : mean(
-            rates(
-                link ->
-                    (last().committed().getAsLong() - first().committed().getAsLong()) / links));
+            rates(link ->
+                (last().committed().getAsLong() - first().committed().getAsLong()) / links));
   }
 
   /**
@@ -183,9 +182,8 @@ final class Measurement {
     Map<String, Double> used = new TreeMap<>();
     last()
         .cpuNanos()
-        .forEach(
-            (side, nanos) ->
-                used.put(side, (nanos - first().cpuNanos().getOrDefault(side, 0L)) / 1e9));
+        .forEach((side, nanos) ->
+            used.put(side, (nanos - first().cpuNanos().getOrDefault(side, 0L)) / 1e9));
     return used;
   }
 

@@ -26,12 +26,11 @@ final class Summaries {
   /** Returns the results by system name, in the order in which the systems were given. */
   Map<String, SystemResult> all() {
     Map<String, SystemResult> results = new LinkedHashMap<>();
-    rounds.forEach(
-        (system, measured) ->
-            results.put(
-                system.name(),
-                new SystemResult(
-                    system.name(), system.guarantee(), measured, summary(system, measured))));
+    rounds.forEach((system, measured) ->
+        results.put(
+            system.name(),
+            new SystemResult(
+                system.name(), system.guarantee(), measured, summary(system, measured))));
     return results;
   }
 

@@ -101,12 +101,11 @@ final class EtcdConnectors implements EtcdReplication {
   /** Returns the settings that have a prefix, with another prefix in its place. */
   private static Map<String, String> renamed(Map<String, String> settings, String from, String to) {
     Map<String, String> renamed = new HashMap<>();
-    settings.forEach(
-        (key, value) -> {
-          if (key.startsWith(from)) {
-            renamed.put(to + key.substring(from.length()), value);
-          }
-        });
+    settings.forEach((key, value) -> {
+      if (key.startsWith(from)) {
+        renamed.put(to + key.substring(from.length()), value);
+      }
+    });
     return renamed;
   }
 

@@ -54,14 +54,13 @@ public final class Profiler implements AutoCloseable {
   }
 
   private static CompletableFuture<Void> begin(Call call) {
-    return CompletableFuture.runAsync(
-        () -> {
-          try {
-            call.run();
-          } catch (IOException e) {
-            throw new CompletionException(e);
-          }
-        });
+    return CompletableFuture.runAsync(() -> {
+      try {
+        call.run();
+      } catch (IOException e) {
+        throw new CompletionException(e);
+      }
+    });
   }
 
   @Override

@@ -101,14 +101,13 @@ public record Graph(
   /** Returns a copy with only some x values, and without some lines. */
   Graph thinned(List<Integer> keptX, List<String> droppedLines) {
     Map<String, SortedMap<Integer, Point>> kept = new LinkedHashMap<>();
-    lines.forEach(
-        (label, line) -> {
-          if (!droppedLines.contains(label)) {
-            SortedMap<Integer, Point> thin = new TreeMap<>(line);
-            thin.keySet().retainAll(keptX);
-            kept.put(label, thin);
-          }
-        });
+    lines.forEach((label, line) -> {
+      if (!droppedLines.contains(label)) {
+        SortedMap<Integer, Point> thin = new TreeMap<>(line);
+        thin.keySet().retainAll(keptX);
+        kept.put(label, thin);
+      }
+    });
     return new Graph(name, x, y, kept, omitted);
   }
 }

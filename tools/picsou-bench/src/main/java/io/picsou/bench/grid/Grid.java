@@ -82,18 +82,17 @@ public final class Grid {
     Stream<Graph> exact = found.stream().filter(graph -> graph.name().equalsIgnoreCase(name));
     return exact
         .findFirst()
-        .orElseGet(
-            () -> {
-              if (found.size() == 1) {
-                return found.get(0);
-              }
-              throw new IllegalArgumentException(
-                  "'%s' names %d graphs; there are:%n  %s"
-                      .formatted(
-                          name,
-                          found.size(),
-                          String.join("\n  ", graphs.stream().map(Graph::name).toList())));
-            });
+        .orElseGet(() -> {
+          if (found.size() == 1) {
+            return found.get(0);
+          }
+          throw new IllegalArgumentException(
+              "'%s' names %d graphs; there are:%n  %s"
+                  .formatted(
+                      name,
+                      found.size(),
+                      String.join("\n  ", graphs.stream().map(Graph::name).toList())));
+        });
   }
 
   private static Graph networkSize(String size, int bytes) {
@@ -165,13 +164,12 @@ public final class Grid {
     modes.put("PICSOU ack-inf", FaultMode.ACK_INF);
     modes.put("PICSOU ack-zero", FaultMode.ACK_ZERO);
     modes.put("PICSOU ack-delay", FaultMode.ACK_DELAY);
-    modes.forEach(
-        (label, mode) ->
-            lines.put(
-                label,
-                line(
-                    REPLICAS,
-                    n -> Point.of(PICSOU, n, LARGE).withFaults(mode).withPhi(PUBLISHED_PHI))));
+    modes.forEach((label, mode) ->
+        lines.put(
+            label,
+            line(
+                REPLICAS,
+                n -> Point.of(PICSOU, n, LARGE).withFaults(mode).withPhi(PUBLISHED_PHI))));
     lines.put(
         "ATA crash", line(REPLICAS, n -> Point.of("ATA", n, LARGE).withFaults(FaultMode.CRASHED)));
     return new Graph(

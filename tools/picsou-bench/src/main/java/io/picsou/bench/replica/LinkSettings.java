@@ -22,10 +22,9 @@ public final class LinkSettings {
     settings.keySet().stream()
         .filter(key -> !definition.names().contains(key))
         .findFirst()
-        .ifPresent(
-            key -> {
-              throw new IllegalArgumentException("a link has no setting " + key);
-            });
+        .ifPresent(key -> {
+          throw new IllegalArgumentException("a link has no setting " + key);
+        });
     return new LinkConfig(new AbstractConfig(definition, settings, false), side);
   }
 }

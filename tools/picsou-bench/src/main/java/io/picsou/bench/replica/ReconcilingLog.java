@@ -73,13 +73,12 @@ final class ReconcilingLog implements EntryLog {
     }
     Map<ByteString, KeyValue> here = member.getLocal(pending.keySet());
     List<ByteString> differing = new ArrayList<>();
-    pending.forEach(
-        (key, value) -> {
-          KeyValue found = here.get(key);
-          if (found == null || wins(value, found.getValue())) {
-            differing.add(key);
-          }
-        });
+    pending.forEach((key, value) -> {
+      KeyValue found = here.get(key);
+      if (found == null || wins(value, found.getValue())) {
+        differing.add(key);
+      }
+    });
     for (ByteString key : differing) {
       repair(key, pending.get(key), Optional.ofNullable(here.get(key)));
     }

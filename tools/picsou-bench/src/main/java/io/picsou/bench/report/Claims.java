@@ -94,10 +94,8 @@ final class Claims {
   private static String ratios(Section section, String system, String other, Kind kind) {
     List<Ratio> ratios =
         section.positions().stream()
-            .map(
-                x ->
-                    Ratio.of(
-                        section, x, section.value(system, kind, x), section.value(other, kind, x)))
+            .map(x ->
+                Ratio.of(section, x, section.value(system, kind, x), section.value(other, kind, x)))
             .flatMap(Optional::stream)
             .sorted()
             .toList();

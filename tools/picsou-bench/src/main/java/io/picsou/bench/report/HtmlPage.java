@@ -167,10 +167,8 @@ final class HtmlPage {
         section.series().isEmpty() ? " open" : "");
     section
         .gapsByReason()
-        .forEach(
-            (why, what) ->
-                line(
-                    "<li><b>%s</b>: %s</li>", HtmlDocument.escape(what), HtmlDocument.escape(why)));
+        .forEach((why, what) ->
+            line("<li><b>%s</b>: %s</li>", HtmlDocument.escape(what), HtmlDocument.escape(why)));
     line("</ul></details>");
   }
 
@@ -181,11 +179,10 @@ final class HtmlPage {
     line("<section><h2>Damaged files</h2><ul>");
     report
         .damaged()
-        .forEach(
-            file ->
-                line(
-                    "<li><b>%s</b>: %s</li>",
-                    HtmlDocument.escape(file.file()), HtmlDocument.escape(file.reason())));
+        .forEach(file ->
+            line(
+                "<li><b>%s</b>: %s</li>",
+                HtmlDocument.escape(file.file()), HtmlDocument.escape(file.reason())));
     line("</ul></section>");
   }
 

@@ -44,27 +44,25 @@ public final class ReportBuilder {
     List<Gap> gaps = new ArrayList<>();
     graph
         .lines()
-        .forEach(
-            (label, line) -> {
-              for (Kind kind : Kind.values()) {
-                List<Value> values = values(graph.y(), line, kind);
-                if (!values.isEmpty()) {
-                  series.add(new Series(label, kind, values));
-                }
-              }
-              gaps.addAll(gaps(graph, label, line));
-            });
+        .forEach((label, line) -> {
+          for (Kind kind : Kind.values()) {
+            List<Value> values = values(graph.y(), line, kind);
+            if (!values.isEmpty()) {
+              series.add(new Series(label, kind, values));
+            }
+          }
+          gaps.addAll(gaps(graph, label, line));
+        });
     graph.omitted().forEach((label, reason) -> gaps.add(new Gap(label, reason)));
     return new Section(graph.name(), graph.slug(), graph.x(), graph.y(), series, gaps);
   }
 
   private List<Value> values(Y y, SortedMap<Integer, Point> line, Kind kind) {
     List<Value> values = new ArrayList<>();
-    line.forEach(
-        (x, point) ->
-            best(point, kind)
-                .filter(found -> y != Y.COPIES || found.summary().wire() != null)
-                .ifPresent(found -> values.add(value(y, x, found))));
+    line.forEach((x, point) ->
+        best(point, kind)
+            .filter(found -> y != Y.COPIES || found.summary().wire() != null)
+            .ifPresent(found -> values.add(value(y, x, found))));
     return values;
   }
 
@@ -101,21 +99,18 @@ public final class ReportBuilder {
   /** Returns the missing results of a line, grouped by reason. */
   private List<Gap> gaps(Graph graph, String label, SortedMap<Integer, Point> line) {
     Map<String, List<Integer>> positions = new LinkedHashMap<>();
-    line.forEach(
-        (x, point) -> {
-          if (best(point, Kind.MEASURED).isEmpty()) {
-            positions.computeIfAbsent(reason(point), any -> new ArrayList<>()).add(x);
-          }
-        });
+    line.forEach((x, point) -> {
+      if (best(point, Kind.MEASURED).isEmpty()) {
+        positions.computeIfAbsent(reason(point), any -> new ArrayList<>()).add(x);
+      }
+    });
     List<Gap> gaps = new ArrayList<>();
     positions.forEach((reason, at) -> gaps.add(new Gap(describe(graph, label, line, at), reason)));
-    line.forEach(
-        (x, point) ->
-            failure(point, Kind.SIMULATED)
-                .filter(reason -> best(point, Kind.SIMULATED).isEmpty())
-                .ifPresent(
-                    reason ->
-                        gaps.add(new Gap(label + " (simulated) at " + graph.x().text(x), reason))));
+    line.forEach((x, point) ->
+        failure(point, Kind.SIMULATED)
+            .filter(reason -> best(point, Kind.SIMULATED).isEmpty())
+            .ifPresent(reason ->
+                gaps.add(new Gap(label + " (simulated) at " + graph.x().text(x), reason))));
     return gaps;
   }
 

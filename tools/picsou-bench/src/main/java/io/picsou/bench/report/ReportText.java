@@ -53,12 +53,11 @@ public final class ReportText {
 
   private static String cell(Section section, Series series, Optional<Value> value) {
     return value
-        .map(
-            found ->
-                Figures.rate(section.y(), found.median())
-                    + Figures.toAta(section, series.kind(), series.label(), found)
-                        .map(ratio -> " (" + ratio + ")")
-                        .orElse(""))
+        .map(found ->
+            Figures.rate(section.y(), found.median())
+                + Figures.toAta(section, series.kind(), series.label(), found)
+                    .map(ratio -> " (" + ratio + ")")
+                    .orElse(""))
         .orElse(NONE);
   }
 

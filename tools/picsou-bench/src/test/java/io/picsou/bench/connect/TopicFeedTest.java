@@ -99,11 +99,10 @@ class TopicFeedTest {
     }
 
     assertThat(broker.history())
-        .map(
-            record ->
-                record.partition()
-                    + ":"
-                    + new String(record.headers().lastHeader("picsou.seq").value(), UTF_8))
+        .map(record ->
+            record.partition()
+                + ":"
+                + new String(record.headers().lastHeader("picsou.seq").value(), UTF_8))
         .containsExactly("0:1", "1:1", "0:2", "1:2");
   }
 }

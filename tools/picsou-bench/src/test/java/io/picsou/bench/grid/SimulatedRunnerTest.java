@@ -70,10 +70,9 @@ class SimulatedRunnerTest {
   void everyPointCanBeSimulated() {
     assertThat(GridRun.points(Grid.full(), Kind.SIMULATED))
         .hasSizeGreaterThan(GridRun.points(Grid.full(), Kind.MEASURED).size())
-        .allSatisfy(
-            point -> {
-              Timing virtual = PublishedTestbed.virtual(point, SampleResults.TIMING);
-              assertThat(virtual.seconds()).isBetween(0.01, SampleResults.TIMING.seconds());
-            });
+        .allSatisfy(point -> {
+          Timing virtual = PublishedTestbed.virtual(point, SampleResults.TIMING);
+          assertThat(virtual.seconds()).isBetween(0.01, SampleResults.TIMING.seconds());
+        });
   }
 }

@@ -34,11 +34,10 @@ class RawStreamIT {
       try (Replica receiver = RawReceiver.open(role(ReplicaKind.RAW_RECEIVER, settings))) {
         await()
             .atMost(TIMEOUT)
-            .untilAsserted(
-                () -> {
-                  sender.sample();
-                  assertThat(receiver.sample().sequence()).isPositive();
-                });
+            .untilAsserted(() -> {
+              sender.sample();
+              assertThat(receiver.sample().sequence()).isPositive();
+            });
       }
     }
   }

@@ -121,11 +121,10 @@ final class PairVerifyCommand implements Callable<Integer> {
             link.keys().keys(),
             this::hasStalled)) {
       comparison = check;
-      check.run(
-          difference -> {
-            out.println(difference);
-            differing++;
-          });
+      check.run(difference -> {
+        out.println(difference);
+        differing++;
+      });
       check.notes().forEach(progress::say);
       out.printf(
           "%d of %d keys differ between %s and revision %d of %s.%n",

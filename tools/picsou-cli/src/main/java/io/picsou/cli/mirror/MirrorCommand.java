@@ -170,11 +170,10 @@ public final class MirrorCommand implements Callable<Integer> {
     try (MirrorStatus status = new MirrorStatus(spec.commandLine().getErr());
         MirrorCheck comparison = new MirrorCheck(settings(), interruption::requested)) {
       status.startText(comparison::left);
-      comparison.run(
-          difference -> {
-            out.println(difference);
-            different.incrementAndGet();
-          });
+      comparison.run(difference -> {
+        out.println(difference);
+        different.incrementAndGet();
+      });
       comparison.notes().forEach(spec.commandLine().getErr()::println);
       for (String objection : comparison.promotionObjections()) {
         spec.commandLine().getErr().println("warning: " + objection);

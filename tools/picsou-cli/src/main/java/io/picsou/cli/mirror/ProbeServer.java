@@ -101,11 +101,10 @@ final class ProbeServer implements AutoCloseable {
           loop.schedule(() -> connection.close(), CONNECTION_SECONDS, TimeUnit.SECONDS);
       connection
           .closeFuture()
-          .addListener(
-              closed -> {
-                connections.remove(connection);
-                deadline.cancel(false);
-              });
+          .addListener(closed -> {
+            connections.remove(connection);
+            deadline.cancel(false);
+          });
       connection.pipeline().addLast(new HttpServerCodec(), new Responder());
     }
   }

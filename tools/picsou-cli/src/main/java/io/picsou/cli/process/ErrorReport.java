@@ -36,12 +36,10 @@ public final class ErrorReport implements IExecutionExceptionHandler {
     if (e instanceof PromotionRefusedException refusal) {
       refusal
           .skipOption()
-          .ifPresent(
-              parts ->
-                  command
-                      .getErr()
-                      .printf(
-                          "To accept that, run: %s --skip %s%n", TypedCommand.of(parsed), parts));
+          .ifPresent(parts ->
+              command
+                  .getErr()
+                  .printf("To accept that, run: %s --skip %s%n", TypedCommand.of(parsed), parts));
     }
     if (System.getProperty("org.slf4j.simpleLogger.defaultLogLevel") != null) {
       e.printStackTrace(command.getErr());

@@ -58,10 +58,8 @@ public final class RestLogin {
             password, System.getenv("PICSOU_WORKERS_PASSWORD"), System.getenv("PICSOU_PASSWORD"))
         .filter(Objects::nonNull)
         .findFirst()
-        .orElseThrow(
-            () ->
-                new ParameterException(
-                    spec.commandLine(), "--password is missing for user " + user));
+        .orElseThrow(() ->
+            new ParameterException(spec.commandLine(), "--password is missing for user " + user));
   }
 
   private static PemFile file(String option, Path path) {

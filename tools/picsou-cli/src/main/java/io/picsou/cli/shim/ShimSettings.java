@@ -71,9 +71,8 @@ final class ShimSettings {
   private static void allowOauthUrls(Map<String, String> settings) {
     String urls =
         settings.entrySet().stream()
-            .filter(
-                each ->
-                    each.getKey().matches(".*sasl\\.oauthbearer\\.(token|jwks)\\.endpoint\\.url"))
+            .filter(each ->
+                each.getKey().matches(".*sasl\\.oauthbearer\\.(token|jwks)\\.endpoint\\.url"))
             .map(each -> each.getValue().strip())
             .collect(Collectors.joining(","));
     if (!urls.isEmpty()) {

@@ -35,10 +35,9 @@ record LinkEncryption(String link, boolean encrypted, boolean mixed) {
       }
     }
     return ends.entrySet().stream()
-        .map(
-            each ->
-                new LinkEncryption(
-                    each.getKey(), !each.getValue().contains(false), each.getValue().size() > 1))
+        .map(each ->
+            new LinkEncryption(
+                each.getKey(), !each.getValue().contains(false), each.getValue().size() > 1))
         .toList();
   }
 

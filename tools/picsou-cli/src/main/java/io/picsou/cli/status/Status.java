@@ -178,9 +178,8 @@ record Status(List<ConnectorStatus> connectors, List<Bean> metrics, List<String>
     Map<String, String> tags =
         Map.of("connector", connector.name(), "task", Integer.toString(task.id()));
     return metrics.stream()
-        .anyMatch(
-            bean ->
-                bean.type().equals(WorkerJmx.TASK)
-                    && bean.tags().entrySet().containsAll(tags.entrySet()));
+        .anyMatch(bean ->
+            bean.type().equals(WorkerJmx.TASK)
+                && bean.tags().entrySet().containsAll(tags.entrySet()));
   }
 }

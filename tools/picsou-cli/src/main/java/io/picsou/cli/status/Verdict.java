@@ -129,11 +129,10 @@ record Verdict(List<String> problems, List<String> unknown) {
     status.metrics().stream()
         .filter(bean -> bean.number("DifferingEntry") > 0)
         .sorted(Comparator.comparingLong(bean -> bean.number("DifferingEntry")))
-        .forEach(
-            bean ->
-                byReplica.putIfAbsent(
-                    bean.tags().get("link") + " " + bean.tags().get("peer"),
-                    String.valueOf(bean.metrics().get("Difference"))));
+        .forEach(bean ->
+            byReplica.putIfAbsent(
+                bean.tags().get("link") + " " + bean.tags().get("peer"),
+                String.valueOf(bean.metrics().get("Difference"))));
     return byReplica.values().stream().distinct().toList();
   }
 
@@ -181,11 +180,10 @@ record Verdict(List<String> problems, List<String> unknown) {
                 + " workers too, or leave out --max-age-seconds.");
       }
     }
-    unseen.forEach(
-        (worker, names) ->
-            unknown.add(
-                "To see how far worker %s is with %s, add its JMX address to --jmx."
-                    .formatted(worker, String.join(", ", names))));
+    unseen.forEach((worker, names) ->
+        unknown.add(
+            "To see how far worker %s is with %s, add its JMX address to --jmx."
+                .formatted(worker, String.join(", ", names))));
     return unknown;
   }
 

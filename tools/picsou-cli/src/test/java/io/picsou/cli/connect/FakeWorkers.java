@@ -158,19 +158,18 @@ final class FakeWorkers implements AutoCloseable {
 
   private synchronized Object list() {
     Map<String, Object> all = new TreeMap<>();
-    connectors.forEach(
-        (name, settings) -> {
-          String state = running.contains(name) ? "RUNNING" : "STOPPED";
-          List<?> tasks =
-              running.contains(name)
-                  ? List.of(Map.of("id", 0, "state", state, "worker_id", taskWorker))
-                  : List.of();
-          Map<String, Object> status = new TreeMap<>();
-          status.put("name", name);
-          status.put("connector", Map.of("state", state));
-          status.put("tasks", tasks);
-          all.put(name, Map.of("info", Map.of("config", settings), "status", status));
-        });
+    connectors.forEach((name, settings) -> {
+      String state = running.contains(name) ? "RUNNING" : "STOPPED";
+      List<?> tasks =
+          running.contains(name)
+              ? List.of(Map.of("id", 0, "state", state, "worker_id", taskWorker))
+              : List.of();
+      Map<String, Object> status = new TreeMap<>();
+      status.put("name", name);
+      status.put("connector", Map.of("state", state));
+      status.put("tasks", tasks);
+      all.put(name, Map.of("info", Map.of("config", settings), "status", status));
+    });
     return all;
   }
 

@@ -97,15 +97,13 @@ class MissingAnswersIT {
   @ParameterizedTest
   @CsvSource({"NO_RESOURCES, 200", "NO_CONNECTORS, 20"})
   void aStartingWorkerBehindALoadBalancerChangesNothing(Phase phase, int limit) throws IOException {
-    runAllCommands(
-        each -> {
-          AtomicInteger requests = new AtomicInteger();
-          return each.addWorker(
-              () -> {
-                int number = requests.getAndIncrement();
-                return number < limit && number % 2 == 0 ? phase : Phase.READY;
-              });
-        });
+    runAllCommands(each -> {
+      AtomicInteger requests = new AtomicInteger();
+      return each.addWorker(() -> {
+        int number = requests.getAndIncrement();
+        return number < limit && number % 2 == 0 ? phase : Phase.READY;
+      });
+    });
   }
 
   private void runAllCommands(Addresses withStartingWorker) throws IOException {
@@ -157,18 +155,16 @@ class MissingAnswersIT {
   @Test
   void aWorkerThatFinishesItsStartupMayRunTasks() throws IOException {
     AtomicReference<Phase> phase = new AtomicReference<>(Phase.NO_RESOURCES);
-    list(
-        each -> {
-          String starting = each.addWorker(phase::get);
-          each.reportTasksAt(starting);
-          return each.address() + "," + starting;
-        });
-    operator.listen(
-        line -> {
-          if (line.contains("started")) {
-            phase.set(Phase.READY);
-          }
-        });
+    list(each -> {
+      String starting = each.addWorker(phase::get);
+      each.reportTasksAt(starting);
+      return each.address() + "," + starting;
+    });
+    operator.listen(line -> {
+      if (line.contains("started")) {
+        phase.set(Phase.READY);
+      }
+    });
 
     assertThat(operator.connect(0, "start", "a", "b")).contains("started");
   }

@@ -79,13 +79,12 @@ public final class Operator {
   void runUntil(String text, String command, String... more) {
     Consumer<String> before = listener;
     listener =
-        before.andThen(
-            line -> {
-              if (line.contains(text)) {
-                listener = before;
-                throw new Interruption();
-              }
-            });
+        before.andThen(line -> {
+          if (line.contains(text)) {
+            listener = before;
+            throw new Interruption();
+          }
+        });
     assertThatThrownBy(() -> connect(0, command, more)).isInstanceOf(Interruption.class);
   }
 

@@ -143,12 +143,11 @@ class PlannedSwitchIT {
 
   @Test
   void aLogThatTakesTheNameDuringThePromotionKeepsIt() {
-    operator.listen(
-        line -> {
-          if (line.contains("Restored ")) {
-            atB.put("picsou/applied/sources/b", "v1");
-          }
-        });
+    operator.listen(line -> {
+      if (line.contains("Restored ")) {
+        atB.put("picsou/applied/sources/b", "v1");
+      }
+    });
 
     assertThat(operator.connect(0, "failover", "b"))
         .contains("has just taken the name b", "a has all");
@@ -158,12 +157,11 @@ class PlannedSwitchIT {
   }
 
   private void loseNewPrimaryAt(String lastLine) throws Exception {
-    operator.listen(
-        line -> {
-          if (line.contains("Clients may write to b")) {
-            atB.put("session", "", atB.grant(TTL));
-          }
-        });
+    operator.listen(line -> {
+      if (line.contains("Clients may write to b")) {
+        atB.put("session", "", atB.grant(TTL));
+      }
+    });
     operator.switchUntil("b", lastLine);
     clients.stop();
     mirror.workers("b").kill();
@@ -236,12 +234,11 @@ class PlannedSwitchIT {
 
   @Test
   void aNewLeaseInThePrimaryAtTheFencePreventsTheSwitch() {
-    operator.listen(
-        line -> {
-          if (line.contains("Fenced")) {
-            atA.put("lock/a", "", atA.grant(TTL));
-          }
-        });
+    operator.listen(line -> {
+      if (line.contains("Fenced")) {
+        atA.put("lock/a", "", atA.grant(TTL));
+      }
+    });
     assertThat(operator.connect(1, "failover", "b")).contains("a has changed", "lock/a");
   }
 
@@ -268,12 +265,11 @@ class PlannedSwitchIT {
   }
 
   private void deleteAt(String text, EtcdClient cluster) {
-    operator.listen(
-        line -> {
-          if (line.contains(text)) {
-            cluster.delete("large/1");
-          }
-        });
+    operator.listen(line -> {
+      if (line.contains(text)) {
+        cluster.delete("large/1");
+      }
+    });
   }
 
   private void assertLeasesAtA() {

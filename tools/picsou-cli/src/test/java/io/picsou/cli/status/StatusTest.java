@@ -285,12 +285,11 @@ class StatusTest {
             "is encrypted", new Status(List.of(secured), List.of(sender), List.of()),
             "has TLS at only some", new Status(List.of(RECEIVER), List.of(sender), List.of()));
 
-    cases.forEach(
-        (expected, status) -> {
-          StringWriter text = new StringWriter();
-          new StatusText(new PrintWriter(text))
-              .print(status, Verdict.of(status, new Verdict.Limits(100, 60, 60)));
-          assertThat(text.toString()).contains("\nLink l " + expected);
-        });
+    cases.forEach((expected, status) -> {
+      StringWriter text = new StringWriter();
+      new StatusText(new PrintWriter(text))
+          .print(status, Verdict.of(status, new Verdict.Limits(100, 60, 60)));
+      assertThat(text.toString()).contains("\nLink l " + expected);
+    });
   }
 }

@@ -87,23 +87,19 @@ public enum ReceiverBehavior {
       }
       case ACK_ZERO -> acks(ack -> new Ack(0, 0, NO_BITS));
       case ACK_DELAY ->
-          acks(
-              ack -> {
-                long held = Math.max(0, ack.held() - phi);
-                return new Ack(Math.min(held, ack.durable()), held, NO_BITS);
-              });
+          acks(ack -> {
+            long held = Math.max(0, ack.held() - phi);
+            return new Ack(Math.min(held, ack.durable()), held, NO_BITS);
+          });
       case ACK_RANDOM ->
-          acks(
-              ack -> {
-                long held = random.nextLong(2 * ack.held() + 20);
-                long[] bits = phi == 0 ? NO_BITS : new long[] {random.nextLong()};
-                return new Ack(random.nextLong(held + 1), held, bits);
-              });
+          acks(ack -> {
+            long held = random.nextLong(2 * ack.held() + 20);
+            long[] bits = phi == 0 ? NO_BITS : new long[] {random.nextLong()};
+            return new Ack(random.nextLong(held + 1), held, bits);
+          });
       case COMPLAIN ->
-          acks(
-              ack ->
-                  new Ack(
-                      ack.durable(), ack.held(), phi < 2 ? NO_BITS : new long[] {EVERY_SECOND}));
+          acks(ack ->
+              new Ack(ack.durable(), ack.held(), phi < 2 ? NO_BITS : new long[] {EVERY_SECOND}));
       case REPORTS ->
           (original, out) -> {
             long[] activeSenders = random.longs(random.nextInt(3)).toArray();
@@ -114,10 +110,9 @@ public enum ReceiverBehavior {
       case NO_FORWARD -> dropping(original -> original.message() instanceof Message.Forward);
       case FORWARD_SOME -> {
         int favoured = 2 + random.nextInt(2);
-        yield dropping(
-            original ->
-                original.message() instanceof Message.Forward
-                    && original.peer().replica() % favoured != 0);
+        yield dropping(original ->
+            original.message() instanceof Message.Forward
+                && original.peer().replica() % favoured != 0);
       }
       case NO_ANSWER -> new IgnoresFetches();
       case CORRUPT_FORWARD ->

@@ -89,11 +89,10 @@ final class FaultGenerator {
   /** Changes the behavior of some Byzantine receivers to repeated rollbacks. */
   List<Fault> withRepeatedRollbacks(List<Fault> generated) {
     return generated.stream()
-        .map(
-            fault ->
-                fault instanceof Fault.ByzantineReceiver byzantine && random.chance(0.25)
-                    ? new Fault.ByzantineReceiver(byzantine.peer(), ReceiverBehavior.ROLL_BACK)
-                    : fault)
+        .map(fault ->
+            fault instanceof Fault.ByzantineReceiver byzantine && random.chance(0.25)
+                ? new Fault.ByzantineReceiver(byzantine.peer(), ReceiverBehavior.ROLL_BACK)
+                : fault)
         .toList();
   }
 
@@ -212,10 +211,9 @@ final class FaultGenerator {
 
   private List<BehaviorKind> usableKinds() {
     return Stream.of(BehaviorKind.values())
-        .filter(
-            kind ->
-                // Rollbacks and false gaps are generated separately.
-                kind != BehaviorKind.ROLLBACKS && kind != BehaviorKind.GAPS)
+        .filter(kind ->
+            // Rollbacks and false gaps are generated separately.
+            kind != BehaviorKind.ROLLBACKS && kind != BehaviorKind.GAPS)
         .filter(kind -> proofs || kind != BehaviorKind.FORGERIES)
         .toList();
   }

@@ -50,13 +50,12 @@ final class GapGenerator {
   /** Changes the behavior of some Byzantine senders to false reports about gaps. */
   List<Fault> withFalseGapReports(List<Fault> generated) {
     return generated.stream()
-        .map(
-            fault ->
-                fault instanceof Fault.ByzantineSender byzantine && random.chance(0.6)
-                    ? new Fault.ByzantineSender(
-                        byzantine.peer(),
-                        random.oneOf(SenderBehavior.FALSE_GAPS, SenderBehavior.NO_GAPS))
-                    : fault)
+        .map(fault ->
+            fault instanceof Fault.ByzantineSender byzantine && random.chance(0.6)
+                ? new Fault.ByzantineSender(
+                    byzantine.peer(),
+                    random.oneOf(SenderBehavior.FALSE_GAPS, SenderBehavior.NO_GAPS))
+                : fault)
         .toList();
   }
 

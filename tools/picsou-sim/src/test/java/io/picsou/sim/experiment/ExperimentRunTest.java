@@ -268,12 +268,10 @@ class ExperimentRunTest {
   @Test
   void theWatchCanCancelTheRun() {
     ExperimentRun run = new ExperimentRun(onSlowCards(Strategy.ATA, Fault.NONE), 1, 1);
-    assertThatThrownBy(
-            () ->
-                run.run(
-                    done -> {
-                      throw new InterruptedException();
-                    }))
+    assertThatThrownBy(() ->
+            run.run(done -> {
+              throw new InterruptedException();
+            }))
         .isInstanceOf(InterruptedException.class);
   }
 }

@@ -130,12 +130,11 @@ class FaultCostTest {
   static Stream<FaultCost> crashes(Setup setup) {
     int u = (int) setup.cluster("A").thresholds().u();
     return (u == 1 ? Stream.of(1) : Stream.of(1, setup.replicas() / u))
-        .flatMap(
-            step ->
-                Stream.of(
-                    crashes(setup, u, step, Side.SENDING),
-                    crashes(setup, u, step, Side.RECEIVING),
-                    crashes(setup, u, step, Side.values())));
+        .flatMap(step ->
+            Stream.of(
+                crashes(setup, u, step, Side.SENDING),
+                crashes(setup, u, step, Side.RECEIVING),
+                crashes(setup, u, step, Side.values())));
   }
 
   static FaultCost crashes(Setup setup, int count, int step, Side... sides) {

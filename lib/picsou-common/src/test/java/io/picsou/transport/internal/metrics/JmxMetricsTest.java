@@ -76,14 +76,13 @@ class JmxMetricsTest {
     List<MetricRegistration> all =
         IntStream.range(0, 2_000)
             .parallel()
-            .mapToObj(
-                i -> {
-                  MetricRegistration registration = register("crowd", i);
-                  if (i % 2 == 0) {
-                    registration.close();
-                  }
-                  return registration;
-                })
+            .mapToObj(i -> {
+              MetricRegistration registration = register("crowd", i);
+              if (i % 2 == 0) {
+                registration.close();
+              }
+              return registration;
+            })
             .toList();
     all.forEach(MetricRegistration::close);
 
@@ -96,11 +95,10 @@ class JmxMetricsTest {
       assertThat(registration).isNotNull();
       assertThat(server.getMBeanInfo(JmxMetrics.name(group("description", 1))).getAttributes())
           .singleElement()
-          .satisfies(
-              attribute -> {
-                assertThat(attribute.getName()).isEqualTo("Connections");
-                assertThat(attribute.getDescription()).isEqualTo("Connections made or accepted.");
-              });
+          .satisfies(attribute -> {
+            assertThat(attribute.getName()).isEqualTo("Connections");
+            assertThat(attribute.getDescription()).isEqualTo("Connections made or accepted.");
+          });
     }
   }
 }

@@ -64,12 +64,11 @@ class WorkerMetricsTest {
 
     assertThat(metrics.all)
         .hasSize(1)
-        .allSatisfy(
-            (name, value) -> {
-              assertThat(name.name()).isEqualTo("Connections");
-              assertThat(name.tags()).isEqualTo(Map.of("link", "a"));
-              assertThat(((Gauge<?>) value).value(null, 0)).isEqualTo(7L);
-            });
+        .allSatisfy((name, value) -> {
+          assertThat(name.name()).isEqualTo("Connections");
+          assertThat(name.tags()).isEqualTo(Map.of("link", "a"));
+          assertThat(((Gauge<?>) value).value(null, 0)).isEqualTo(7L);
+        });
 
     registration.close();
     assertThat(metrics.all).isEmpty();

@@ -121,11 +121,10 @@ class TlsLoaderTest {
     Map<String, ConfigKey> kafka = new ConfigDef().withClientSslSupport().configKeys();
     assertThat(definition("").configKeys().values())
         .hasSize(10)
-        .allSatisfy(
-            key -> {
-              assertThat(key.type).isEqualTo(kafka.get(key.name).type);
-              assertThat(key.defaultValue).isEqualTo(kafka.get(key.name).defaultValue);
-            });
+        .allSatisfy(key -> {
+          assertThat(key.type).isEqualTo(kafka.get(key.name).type);
+          assertThat(key.defaultValue).isEqualTo(kafka.get(key.name).defaultValue);
+        });
   }
 
   @Test

@@ -38,12 +38,11 @@ public record PathReport(int sender, int receiver, boolean isConnected) {
   public static Optional<PathReport> parse(String text) {
     return Optional.of(FORM.matcher(text))
         .filter(Matcher::matches)
-        .map(
-            form ->
-                new PathReport(
-                    Integer.parseInt(form.group(1)),
-                    Integer.parseInt(form.group(2)),
-                    form.group(3).equals("up")));
+        .map(form ->
+            new PathReport(
+                Integer.parseInt(form.group(1)),
+                Integer.parseInt(form.group(2)),
+                form.group(3).equals("up")));
   }
 
   private static final class Reporter implements ConfigDef.Recommender {

@@ -22,27 +22,25 @@ public final class RsmReplicas {
 
   /** Returns the setting of a source, which needs a task and a partition for each replica. */
   public static SettingsGroup source() {
-    return group(
-        config -> {
-          if (isSet(config)) {
-            ReplicaTasks.requireEnough(config, SETTING, count(config));
-          }
-        });
+    return group(config -> {
+      if (isSet(config)) {
+        ReplicaTasks.requireEnough(config, SETTING, count(config));
+      }
+    });
   }
 
   /** Returns the setting of a sink, whose replicas must not write the same file. */
   public static SettingsGroup sink() {
-    return group(
-        config -> {
-          String path = RecordSettings.text(config, PATH);
-          if (count(config) > 1 && !path.isEmpty() && !path.contains(PLACEHOLDER)) {
-            throw new ConfigException(
-                PATH,
-                path,
-                "with %s=%d, each replica needs a file of its own: add %s to the path"
-                    .formatted(SETTING, count(config), PLACEHOLDER));
-          }
-        });
+    return group(config -> {
+      String path = RecordSettings.text(config, PATH);
+      if (count(config) > 1 && !path.isEmpty() && !path.contains(PLACEHOLDER)) {
+        throw new ConfigException(
+            PATH,
+            path,
+            "with %s=%d, each replica needs a file of its own: add %s to the path"
+                .formatted(SETTING, count(config), PLACEHOLDER));
+      }
+    });
   }
 
   private static SettingsGroup group(Consumer<AbstractConfig> rules) {
@@ -81,11 +79,10 @@ public final class RsmReplicas {
     }
     Map<String, String> own = new HashMap<>(settings);
     own.remove(SETTING);
-    own.replaceAll(
-        (key, value) ->
-            value != null && takesPlaceholder(key)
-                ? value.replace(PLACEHOLDER, Integer.toString(replica))
-                : value);
+    own.replaceAll((key, value) ->
+        value != null && takesPlaceholder(key)
+            ? value.replace(PLACEHOLDER, Integer.toString(replica))
+            : value);
     return own;
   }
 

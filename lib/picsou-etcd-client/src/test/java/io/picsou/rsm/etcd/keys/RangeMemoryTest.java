@@ -83,18 +83,17 @@ class RangeMemoryTest {
   /** A few folders have nearly all keys, as in Kubernetes. */
   private static Stream<ByteString> uneven(Random random) {
     List<String> kinds = List.of("configmaps", "events", "leases/node", "pods", "secrets");
-    return texts(
-        i -> {
-          int space = (int) Math.min(300, 1 / Math.pow(random.nextDouble(), 1.4));
-          return "/registry/%s/ns-%s%d/app%d-%08x-%05x"
-              .formatted(
-                  kinds.get(Math.min(random.nextInt(9), 4)),
-                  space % 3 == 0 ? "team-" : "x",
-                  space,
-                  (int) Math.min(5_000, 1 / Math.pow(random.nextDouble(), 2)),
-                  random.nextInt(),
-                  random.nextInt(1 << 20));
-        });
+    return texts(i -> {
+      int space = (int) Math.min(300, 1 / Math.pow(random.nextDouble(), 1.4));
+      return "/registry/%s/ns-%s%d/app%d-%08x-%05x"
+          .formatted(
+              kinds.get(Math.min(random.nextInt(9), 4)),
+              space % 3 == 0 ? "team-" : "x",
+              space,
+              (int) Math.min(5_000, 1 / Math.pow(random.nextDouble(), 2)),
+              random.nextInt(),
+              random.nextInt(1 << 20));
+    });
   }
 
   static Stream<Arguments> shapes() {
@@ -108,12 +107,11 @@ class RangeMemoryTest {
         Arguments.of(
             "random bytes",
             IntStream.range(0, KEYS)
-                .mapToObj(
-                    i -> {
-                      byte[] key = new byte[16];
-                      random.nextBytes(key);
-                      return ByteString.copyFrom(key);
-                    })),
+                .mapToObj(i -> {
+                  byte[] key = new byte[16];
+                  random.nextBytes(key);
+                  return ByteString.copyFrom(key);
+                })),
         Arguments.of(
             "binary numbers",
             IntStream.range(0, KEYS)

@@ -354,11 +354,10 @@ public final class MirrorCheck implements AutoCloseable {
       throws InterruptedException {
     AtomicReference<RangeRequest> sent = new AtomicReference<>();
     RangeResponse page =
-        target.page(
-            () -> {
-              sent.set(next.get());
-              return sent.get();
-            });
+        target.page(() -> {
+          sent.set(next.get());
+          return sent.get();
+        });
     ByteString records = leaseKeys.records();
     for (ByteString key : members.compare(sent.get(), page)) {
       inconsistent.add(key.startsWith(records) ? key.substring(records.size()) : key);

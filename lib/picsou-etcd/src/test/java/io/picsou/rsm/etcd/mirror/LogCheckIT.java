@@ -146,10 +146,8 @@ class LogCheckIT {
 
   private static void awaitEqual(EtcdClient source, EtcdClient target) {
     Awaitility.await()
-        .untilAsserted(
-            () ->
-                assertThat(TwoClusters.data(target, "k/"))
-                    .isEqualTo(TwoClusters.data(source, "k/")));
+        .untilAsserted(() ->
+            assertThat(TwoClusters.data(target, "k/")).isEqualTo(TwoClusters.data(source, "k/")));
   }
 
   private List<String> differences(EtcdCluster from, EtcdCluster to) throws InterruptedException {

@@ -249,21 +249,19 @@ class MirrorIT {
 
   @Test
   void refusesToMirrorIntoItsOwnSource() {
-    assertThatThrownBy(
-            () ->
-                MirrorRun.sync(
-                    MirrorRun.settings(
-                        both.from.endpoints(), both.from.endpoints(), "self/", "self/copy/")))
+    assertThatThrownBy(() ->
+            MirrorRun.sync(
+                MirrorRun.settings(
+                    both.from.endpoints(), both.from.endpoints(), "self/", "self/copy/")))
         .isInstanceOf(RsmException.class)
         .hasMessageContaining("the same cluster");
-    assertThatThrownBy(
-            () ->
-                MirrorRun.sync(
-                    MirrorRun.settings(
-                        both.from.endpoints() + "," + both.to.endpoints(),
-                        both.to.endpoints(),
-                        "",
-                        "")))
+    assertThatThrownBy(() ->
+            MirrorRun.sync(
+                MirrorRun.settings(
+                    both.from.endpoints() + "," + both.to.endpoints(),
+                    both.to.endpoints(),
+                    "",
+                    "")))
         .isInstanceOf(RsmException.class)
         .hasMessageContaining("different clusters");
   }

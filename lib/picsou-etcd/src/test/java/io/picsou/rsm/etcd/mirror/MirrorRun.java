@@ -23,13 +23,12 @@ final class MirrorRun implements AutoCloseable {
   private MirrorRun(MirrorSettings settings, MirrorOptions options, boolean untilSynced) {
     this.mirror = new Mirror(settings, options, () -> stop, messages::add);
     this.run =
-        new FutureTask<>(
-            () -> {
-              try (mirror) {
-                mirror.run(untilSynced);
-              }
-              return null;
-            });
+        new FutureTask<>(() -> {
+          try (mirror) {
+            mirror.run(untilSynced);
+          }
+          return null;
+        });
     Thread thread = new Thread(run, "mirror");
     thread.setDaemon(true);
     thread.start();

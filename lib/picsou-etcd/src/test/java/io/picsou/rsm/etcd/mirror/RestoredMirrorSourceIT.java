@@ -156,12 +156,9 @@ class RestoredMirrorSourceIT {
       source.put(heartbeat, "v1 2");
       long last = source.put(heartbeat, "v1 3");
       await()
-          .until(
-              () ->
-                  MirrorCheckpoint.parse(both.target.content().get(CHECKPOINT))
-                          .revision()
-                          .revision()
-                      == last);
+          .until(() ->
+              MirrorCheckpoint.parse(both.target.content().get(CHECKPOINT)).revision().revision()
+                  == last);
       restore();
       await().untilAsserted(this::assertEqual);
       assertThat(mirror.messages()).anyMatch(line -> line.contains("only heartbeats"));
@@ -285,9 +282,8 @@ class RestoredMirrorSourceIT {
       both.awaitEqual("shop/");
       both.from.wipe();
       Awaitility.await()
-          .until(
-              () ->
-                  mirror.messages().stream().anyMatch(line -> line.contains("has lost its copy")));
+          .until(() ->
+              mirror.messages().stream().anyMatch(line -> line.contains("has lost its copy")));
       assertThat(data(both.target, "")).containsOnlyKeys("shop/order/1");
 
       source.close();

@@ -61,11 +61,10 @@ class StalledSourceIT {
           source.put("shop/" + i, "", source.grant(600));
           await()
               .pollDelay(Duration.ofSeconds(1))
-              .untilAsserted(
-                  () ->
-                      assertThat(target.content("shop/"))
-                          .as("%s", mirror.messages())
-                          .isEqualTo(source.content("shop/")));
+              .untilAsserted(() ->
+                  assertThat(target.content("shop/"))
+                      .as("%s", mirror.messages())
+                      .isEqualTo(source.content("shop/")));
         }
       }
     }

@@ -156,11 +156,10 @@ final class Clients implements AutoCloseable {
       String value = value();
       long lease = call(each -> each.grant(seconds));
       leases.put(lease, random.nextBoolean());
-      call(
-          each -> {
-            each.put(key, value, lease);
-            return true;
-          });
+      call(each -> {
+        each.put(key, value, lease);
+        return true;
+      });
     }
   }
 

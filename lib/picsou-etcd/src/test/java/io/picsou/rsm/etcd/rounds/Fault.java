@@ -10,38 +10,34 @@ import java.util.function.Consumer;
 enum Fault {
   MANY_WRITES(round -> round.source().clients.write(150)),
   HOT_KEY(round -> round.source().clients.writeHot(200)),
-  LEASES(
-      round -> {
-        round.source().clients.writeLeased(12, 2);
-        round.waitMillis(round.random.nextInt(4_000));
-      }),
+  LEASES(round -> {
+    round.source().clients.writeLeased(12, 2);
+    round.waitMillis(round.random.nextInt(4_000));
+  }),
   COMPACTION(round -> round.source().compact()),
   COMPACTED_TARGET(round -> round.target().compact()),
   SLOW_TARGET(Fault::slowTarget),
-  SILENT_TARGET(
-      round -> {
-        round.target().pause(true);
-        round.source().clients.write(20);
-        round.waitMillis(round.random.nextInt(8_000));
-        round.target().pause(false);
-      }),
+  SILENT_TARGET(round -> {
+    round.target().pause(true);
+    round.source().clients.write(20);
+    round.waitMillis(round.random.nextInt(8_000));
+    round.target().pause(false);
+  }),
   LARGE_AMONG_SMALL(Fault::largeAmongSmall),
   FULL_TARGET(Fault::fullTarget),
   FULL_SOURCE(Fault::fullSource),
-  LOST_CONNECTIONS(
-      round -> {
-        round.link().disconnect(round.random.nextBoolean());
-        round.source().clients.write(20);
-      }),
+  LOST_CONNECTIONS(round -> {
+    round.link().disconnect(round.random.nextBoolean());
+    round.source().clients.write(20);
+  }),
   LATE_REQUESTS(Fault::lateRequests),
   FOREIGN_WRITE_DURING_LARGE_BATCH(Fault::foreignWriteDuringLargeBatch),
   NEW_CERTIFICATES(
       round -> (round.random.nextBoolean() ? round.source() : round.target()).renewCertificates()),
-  LIMITED_USERS(
-      round -> {
-        round.source().limitUsers(round.link());
-        round.target().limitUsers(round.link());
-      }),
+  LIMITED_USERS(round -> {
+    round.source().limitUsers(round.link());
+    round.target().limitUsers(round.link());
+  }),
   SOURCE_MEMBER_OFFLINE(round -> memberOffline(round, round.source(), false)),
   SOURCE_MEMBER_OFFLINE_IN_COMPACTION(round -> memberOffline(round, round.source(), true)),
   TARGET_MEMBER_OFFLINE(round -> memberOffline(round, round.target(), false)),
@@ -49,44 +45,39 @@ enum Fault {
   RESTORED_SOURCE_WITH_OTHER_ID(round -> restoredSource(round, false)),
   RESTORED_TARGET(Fault::restoredTarget),
   SEEDED_TARGET(Fault::seededTarget),
-  KILLED(
-      round -> {
-        round.link().killOne();
-        round.source().clients.write(round.random.nextInt(30));
-        round.startLink();
-      }),
+  KILLED(round -> {
+    round.link().killOne();
+    round.source().clients.write(round.random.nextInt(30));
+    round.startLink();
+  }),
   STOPPED_IN_COMPACTION(Fault::stoppedInCompaction),
   ASKED_FOR_SNAPSHOT(round -> round.link().askForSnapshot()),
   ANOTHER_INSTANCE(Round::startLink),
-  FOREIGN_WRITE_OUTSIDE_RANGE(
-      round -> {
-        if (!round.link().range.prefix().isEmpty()) {
-          round.target().clients.put("z/" + round.random.nextInt(9));
-        }
-      }),
-  FOREIGN_WRITE_TO_OWN_KEY(
-      round -> {
-        if (round.random.nextBoolean()) {
-          round.settle(); // Otherwise the first copy may not have started.
-        }
-        round.target().clients.put(Clients.KEYS + "own/" + round.random.nextInt(9));
-        round.source().clients.write(round.random.nextInt(30));
-      }),
+  FOREIGN_WRITE_OUTSIDE_RANGE(round -> {
+    if (!round.link().range.prefix().isEmpty()) {
+      round.target().clients.put("z/" + round.random.nextInt(9));
+    }
+  }),
+  FOREIGN_WRITE_TO_OWN_KEY(round -> {
+    if (round.random.nextBoolean()) {
+      round.settle(); // Otherwise the first copy may not have started.
+    }
+    round.target().clients.put(Clients.KEYS + "own/" + round.random.nextInt(9));
+    round.source().clients.write(round.random.nextInt(30));
+  }),
   FOREIGN_WRITES_TO_SAME_KEYS(Fault::sameKeys),
   CONCURRENT_FOREIGN_WRITE(Fault::sameMoment),
-  FOREIGN_WRITES_WHILE_STOPPED(
-      round -> {
-        round.link().killAll();
-        sameKeys(round);
-        round.startLink();
-      }),
-  CHANGED_DIRECTION(
-      round -> {
-        if (round.random.nextBoolean()) {
-          round.settle();
-        }
-        round.changeDirection();
-      }),
+  FOREIGN_WRITES_WHILE_STOPPED(round -> {
+    round.link().killAll();
+    sameKeys(round);
+    round.startLink();
+  }),
+  CHANGED_DIRECTION(round -> {
+    if (round.random.nextBoolean()) {
+      round.settle();
+    }
+    round.changeDirection();
+  }),
   CHANGED_DIRECTION_AND_BACK(Round::changeDirectionAndBack);
 
   private static final int FILLING = 100;

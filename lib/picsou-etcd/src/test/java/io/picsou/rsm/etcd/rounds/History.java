@@ -29,14 +29,13 @@ final class History {
       if (restored) {
         keys.clear();
       }
-      changes.forEach(
-          (key, value) -> {
-            if (value == null) {
-              keys.remove(key);
-            } else {
-              keys.put(key, value);
-            }
-          });
+      changes.forEach((key, value) -> {
+        if (value == null) {
+          keys.remove(key);
+        } else {
+          keys.put(key, value);
+        }
+      });
     }
   }
 
@@ -75,11 +74,10 @@ final class History {
   void restart(EtcdClient client) {
     Map<String, String> found = new TreeMap<>();
     last =
-        client.read(
-            kv -> {
-              String key = kv.getKey().toStringUtf8();
-              found.put(key, text(key, kv.getValue()));
-            });
+        client.read(kv -> {
+          String key = kv.getKey().toStringUtf8();
+          found.put(key, text(key, kv.getValue()));
+        });
     Revision restart = new Revision(last, true, found);
     restart.applyTo(content);
     revisions.add(restart);

@@ -67,11 +67,10 @@ final class Site implements AutoCloseable {
 
   /** Records the revisions since the last call. */
   void recordHistory() {
-    clients.call(
-        client -> {
-          history.read(client);
-          return true;
-        });
+    clients.call(client -> {
+      history.read(client);
+      return true;
+    });
   }
 
   /** Compacts the history after recording it. */
@@ -80,11 +79,10 @@ final class Site implements AutoCloseable {
     long last = history.last();
     if (last > compacted) {
       compacted = last;
-      clients.call(
-          client -> {
-            client.compact(last);
-            return true;
-          });
+      clients.call(client -> {
+        client.compact(last);
+        return true;
+      });
     }
   }
 
@@ -111,11 +109,10 @@ final class Site implements AutoCloseable {
     restores.incrementAndGet();
     cluster.restore(from.backup, sameId);
     compacted = 0;
-    clients.call(
-        client -> {
-          history.restart(client);
-          return true;
-        });
+    clients.call(client -> {
+      history.restart(client);
+      return true;
+    });
   }
 
   /** Returns whether the cluster may have reused revision numbers. */

@@ -123,33 +123,31 @@ final class TargetCheck {
   private void overlay(Revision revision) {
     revision
         .changes()
-        .forEach(
-            (key, value) -> {
-              if (range.contains(key)) {
-                foreignWrites.add(key, source.count());
-                put(key, value);
-              }
-            });
+        .forEach((key, value) -> {
+          if (range.contains(key)) {
+            foreignWrites.add(key, source.count());
+            put(key, value);
+          }
+        });
   }
 
   private void copy(Revision revision, boolean replaces) {
     revision
         .changes()
-        .forEach(
-            (key, value) -> {
-              if (!range.contains(key)) {
-                require(key.startsWith(Range.RESERVED_PREFIX), revision, "changes %s", key);
-                return;
-              }
-              if (foreignWrites.contains(key) && !Objects.equals(state.get(key), value)) {
-                // A key that another client deleted may be written again.
-                boolean allowed =
-                    replaces || !state.containsKey(key) || foreignWrites.mayBeReplaced(key);
-                require(allowed, revision, "replaces %s, which is a foreign key", key);
-                foreignWrites.remove(key);
-              }
-              put(key, value);
-            });
+        .forEach((key, value) -> {
+          if (!range.contains(key)) {
+            require(key.startsWith(Range.RESERVED_PREFIX), revision, "changes %s", key);
+            return;
+          }
+          if (foreignWrites.contains(key) && !Objects.equals(state.get(key), value)) {
+            // A key that another client deleted may be written again.
+            boolean allowed =
+                replaces || !state.containsKey(key) || foreignWrites.mayBeReplaced(key);
+            require(allowed, revision, "replaces %s, which is a foreign key", key);
+            foreignWrites.remove(key);
+          }
+          put(key, value);
+        });
   }
 
   private void put(String key, String value) {

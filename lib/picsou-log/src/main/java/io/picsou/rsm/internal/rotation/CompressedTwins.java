@@ -106,12 +106,11 @@ final class CompressedTwins {
         && name.isCounter()
         && name.lastNumber() > 1
         && listed.stream()
-            .noneMatch(
-                other ->
-                    other.isCompressed()
-                        && other.name().shape().equals(name.shape())
-                        && other.name().lastNumber() < name.lastNumber()
-                        && compressed.isNewerThan(other));
+            .noneMatch(other ->
+                other.isCompressed()
+                    && other.name().shape().equals(name.shape())
+                    && other.name().lastNumber() < name.lastNumber()
+                    && compressed.isNewerThan(other));
   }
 
   /** A large file is decompressed for this only if the other form may be the incomplete one. */

@@ -216,11 +216,9 @@ final class NameOrder {
   private boolean hasOlderFollower(Reading reading) {
     return recorded.own().stream()
         .filter(own -> recorded.own().size() == 1 && files.contains(own))
-        .anyMatch(
-            own ->
-                sorted(reading).stream()
-                    .anyMatch(
-                        later -> reading.compare(own, later) < 0 && own.wasWrittenAfter(later)));
+        .anyMatch(own ->
+            sorted(reading).stream()
+                .anyMatch(later -> reading.compare(own, later) < 0 && own.wasWrittenAfter(later)));
   }
 
   /**

@@ -174,12 +174,11 @@ public record AcceptedSettings(
   public List<Finding> findings(PairLink link, ConnectorRole role) {
     String side = link.sideOf(role).name();
     List<Finding> findings = new ArrayList<>();
-    errors.forEach(
-        (key, error) ->
-            findings.add(
-                Finding.error(
-                    "%s: the workers refuse %s of %s: %s%s"
-                        .formatted(side, key, link.name(role), error, remedy(key)))));
+    errors.forEach((key, error) ->
+        findings.add(
+            Finding.error(
+                "%s: the workers refuse %s of %s: %s%s"
+                    .formatted(side, key, link.name(role), error, remedy(key)))));
     withheld.forEach(
         (tuning, reason) -> tuning.warning(link, role, reason).ifPresent(findings::add));
     if (KafkaValues.number(settings, ACKS, -1) >= 0) {

@@ -124,10 +124,8 @@ public final class LinkEndsCheck {
     } else if (!sends) {
       // Workers refuse it too, but a gateway may block their validation.
       plaintextRefusal(senders, LinkKeys.PLACES)
-          .or(
-              () ->
-                  plaintextRefusal(
-                      receivers, LinkKeys.PLACES, LinkKeys.LOCAL_PLACES, LinkKeys.LISTEN))
+          .or(() ->
+              plaintextRefusal(receivers, LinkKeys.PLACES, LinkKeys.LOCAL_PLACES, LinkKeys.LISTEN))
           .map(text -> Finding.error(link.pair().file() + ": " + text.replaceFirst("\\.$", "")))
           .ifPresent(error -> findings.put(LinkKeys.SECRET, error));
     }
@@ -172,18 +170,16 @@ public final class LinkEndsCheck {
     List<HostPorts> places = places().stream().map(HostPorts::parse).toList();
     if (listen.addresses().stream()
         .limit(count)
-        .allMatch(
-            own ->
-                places.stream()
-                    .anyMatch(each -> each.first() <= own.port() && own.port() <= each.last()))) {
+        .allMatch(own ->
+            places.stream()
+                .anyMatch(each -> each.first() <= own.port() && own.port() <= each.last()))) {
       return;
     }
     // A host that is no worker is probably a load balancer, which has its own ports.
     boolean isDirect =
         link.to().addresses().stream()
-            .anyMatch(
-                worker ->
-                    places.stream().anyMatch(each -> each.host().equals(worker.base().getHost())));
+            .anyMatch(worker ->
+                places.stream().anyMatch(each -> each.host().equals(worker.base().getHost())));
     findings.put(
         LinkKeys.PLACES,
         new Finding(

@@ -39,10 +39,8 @@ public final class MemberCheck {
         endpoints.size() == config.endpoints().size() ? endpoints : config.endpoints();
     List<Background<Long>> ids =
         IntStream.range(0, names.size())
-            .mapToObj(
-                i ->
-                    new Background<>(
-                        () -> clusterId(config.member(i), !old.contains(names.get(i)))))
+            .mapToObj(i ->
+                new Background<>(() -> clusterId(config.member(i), !old.contains(names.get(i)))))
             .toList();
     Map<Long, String> clusters = new LinkedHashMap<>();
     for (int i = 0; i < names.size(); i++) {

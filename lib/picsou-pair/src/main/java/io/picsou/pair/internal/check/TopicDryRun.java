@@ -85,14 +85,13 @@ interface TopicDryRun {
   private static Map<String, String> group(Map<String, String> connector, String name) {
     String prefix = "topic.creation." + name + ".";
     Map<String, String> group = new TreeMap<>();
-    connector.forEach(
-        (key, value) -> {
-          if (key.startsWith(prefix)) {
-            group.put(
-                key.substring(prefix.length()),
-                Secrets.resolve(key, value, "Provide the value here too"));
-          }
-        });
+    connector.forEach((key, value) -> {
+      if (key.startsWith(prefix)) {
+        group.put(
+            key.substring(prefix.length()),
+            Secrets.resolve(key, value, "Provide the value here too"));
+      }
+    });
     return group;
   }
 

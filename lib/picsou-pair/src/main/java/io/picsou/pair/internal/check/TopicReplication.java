@@ -83,10 +83,9 @@ public record TopicReplication(
     boolean isKept =
         registered != null
             && link.settings(source).entrySet().stream()
-                .filter(
-                    each ->
-                        each.getKey().startsWith("topic.creation.")
-                            && link.isSetInFile(source, each.getKey()))
+                .filter(each ->
+                    each.getKey().startsWith("topic.creation.")
+                        && link.isSetInFile(source, each.getKey()))
                 .allMatch(registered.settings().entrySet()::contains);
     return isKept ? registered.setting(source.topicKey()) : null;
   }

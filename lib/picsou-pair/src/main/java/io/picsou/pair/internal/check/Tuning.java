@@ -139,9 +139,8 @@ public enum Tuning {
       case PRODUCER_TIMEOUT, ADMIN_TIMEOUT -> limitBelow(TIMEOUT_MILLIS, link, role);
       case FETCH_TIMEOUT ->
           Optional.of(FETCH_WAIT)
-              .filter(
-                  key ->
-                      link.isSetInFile(role, key) && millis(link, role, key) > TIMEOUT_MILLIS / 2);
+              .filter(key ->
+                  link.isSetInFile(role, key) && millis(link, role, key) > TIMEOUT_MILLIS / 2);
       default -> Optional.empty();
     };
   }
@@ -249,14 +248,13 @@ public enum Tuning {
   /** Returns the warning that a connector does without it. */
   Optional<Finding> warning(PairLink link, ConnectorRole role, String reason) {
     return Optional.ofNullable(fallback)
-        .map(
-            text ->
-                Finding.warning(
-                    "%s: the command does not set %s, because %s. So %s"
-                        .formatted(
-                            link.sideOf(role).name(),
-                            KafkaValues.describe(settings(link, role)),
-                            reason,
-                            text)));
+        .map(text ->
+            Finding.warning(
+                "%s: the command does not set %s, because %s. So %s"
+                    .formatted(
+                        link.sideOf(role).name(),
+                        KafkaValues.describe(settings(link, role)),
+                        reason,
+                        text)));
   }
 }

@@ -258,27 +258,24 @@ final class FileDeployment implements Deployment {
   private List<String> findPending() throws InterruptedException {
     List<String> pending = new ArrayList<>();
     Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
-    wanted.forEach(
-        (role, settings) -> {
-          String connector = link.name(role) + " at " + link.sideOf(role).name();
-          RegisteredConnector deployed = found.get(role);
-          if (deployed == null) {
-            pending.add("Create %s.".formatted(connector));
-          } else if (!differingKeys(role, settings, deployed).isEmpty()) {
-            pending.add(
-                "Update %s (%s)."
-                    .formatted(
-                        connector, String.join(", ", differingKeys(role, settings, deployed))));
-          } else if (deployed.isStopped()) {
-            pending.add("Resume %s.".formatted(connector));
-          }
-        });
+    wanted.forEach((role, settings) -> {
+      String connector = link.name(role) + " at " + link.sideOf(role).name();
+      RegisteredConnector deployed = found.get(role);
+      if (deployed == null) {
+        pending.add("Create %s.".formatted(connector));
+      } else if (!differingKeys(role, settings, deployed).isEmpty()) {
+        pending.add(
+            "Update %s (%s)."
+                .formatted(connector, String.join(", ", differingKeys(role, settings, deployed))));
+      } else if (deployed.isStopped()) {
+        pending.add("Resume %s.".formatted(connector));
+      }
+    });
     PairLink reverse = link.reversed();
     workers
         .find(reverse)
-        .forEach(
-            (role, old) ->
-                pending.add("Delete %s at %s.".formatted(old.name(), reverse.sideOf(role).name())));
+        .forEach((role, old) ->
+            pending.add("Delete %s at %s.".formatted(old.name(), reverse.sideOf(role).name())));
     return pending;
   }
 

@@ -234,10 +234,8 @@ final class LinkObserver {
     // Only its files know the topics and offsets of a link that has run under the REST API.
     boolean hasFiles =
         undeployed.roles().stream()
-            .allMatch(
-                role ->
-                    declared.containsKey(role)
-                        && recorded.owns(role, declared.get(role).settings()));
+            .allMatch(role ->
+                declared.containsKey(role) && recorded.owns(role, declared.get(role).settings()));
     boolean isKnown =
         hasFiles || store.isDeclared() || session.standby(recorded).awaitsFirstEntry();
     return isKnown && store.isRestorable() ? undeployed : null;

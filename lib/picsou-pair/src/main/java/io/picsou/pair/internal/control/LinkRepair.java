@@ -93,14 +93,13 @@ record LinkRepair(
    */
   static boolean hasUnusableTopic(PairLink link, Map<ConnectorRole, RegisteredConnector> found) {
     return found.entrySet().stream()
-        .anyMatch(
-            each ->
-                each.getValue().lacksEntries()
-                    || (!link.hasNamedTopic(each.getKey())
-                        && (each.getKey().isSource()
-                            ? each.getValue().lacksPartition()
-                            : each.getValue().lacksZstd()
-                                && !writesZstd(link.rolesAt(link.sideOf(each.getKey())), found))));
+        .anyMatch(each ->
+            each.getValue().lacksEntries()
+                || (!link.hasNamedTopic(each.getKey())
+                    && (each.getKey().isSource()
+                        ? each.getValue().lacksPartition()
+                        : each.getValue().lacksZstd()
+                            && !writesZstd(link.rolesAt(link.sideOf(each.getKey())), found))));
   }
 
   /**

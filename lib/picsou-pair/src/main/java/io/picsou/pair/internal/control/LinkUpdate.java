@@ -281,15 +281,14 @@ final class LinkUpdate {
     Map<ConnectorRole, ConnectorRole> afterFailover = new EnumMap<>(ConnectorRole.class);
     afterFailover.put(ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SOURCE);
     afterFailover.put(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SOURCE);
-    afterFailover.forEach(
-        (now, later) -> {
-          Side side = link.sideOf(now);
-          if (isResized(now) && reverse.hasNamedTopic(later)) {
-            workers.say(
-                "warning: %s: for a failover, %s.%s must also name a topic with partitions=%d"
-                    .formatted(side.name(), side.name(), later.topicSetting(), side.replicas()));
-          }
-        });
+    afterFailover.forEach((now, later) -> {
+      Side side = link.sideOf(now);
+      if (isResized(now) && reverse.hasNamedTopic(later)) {
+        workers.say(
+            "warning: %s: for a failover, %s.%s must also name a topic with partitions=%d"
+                .formatted(side.name(), side.name(), later.topicSetting(), side.replicas()));
+      }
+    });
   }
 
   /** Returns the goal that all four connectors run with their new settings. */

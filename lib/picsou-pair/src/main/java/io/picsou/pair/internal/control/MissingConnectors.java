@@ -95,11 +95,10 @@ record MissingConnectors(PairWorkers workers, PairLink link, List<ConnectorRole>
   }
 
   void describe() {
-    roles.forEach(
-        role ->
-            workers.say(
-                "Would register %s again, and resume from the checkpoint of %s."
-                    .formatted(link.name(role), link.to().name())));
+    roles.forEach(role ->
+        workers.say(
+            "Would register %s again, and resume from the checkpoint of %s."
+                .formatted(link.name(role), link.to().name())));
   }
 
   /** Registers them in the state STOPPED, and waits until the workers list them. */

@@ -35,14 +35,13 @@ final class Neighbors {
     }
     Side side = link.sideOf(source);
     String topic = link.topic(source);
-    others.forEach(
-        (name, settings) -> {
-          if (topic.equals(settings.get("topic")) && !topic.equals(own.get("topic"))) {
-            throw RsmException.fatal(
-                "Connector %s already writes to topic %s. Name another one in %s.%s."
-                    .formatted(name, topic, side.name(), source.topicSetting()));
-          }
-        });
+    others.forEach((name, settings) -> {
+      if (topic.equals(settings.get("topic")) && !topic.equals(own.get("topic"))) {
+        throw RsmException.fatal(
+            "Connector %s already writes to topic %s. Name another one in %s.%s."
+                .formatted(name, topic, side.name(), source.topicSetting()));
+      }
+    });
     String listen = link.settings(source).get(LISTEN);
     if (source == ConnectorRole.PICSOU_SOURCE
         && (side.replicas() > receivers(own) || !listen.equals(own.get(LISTEN)))) {

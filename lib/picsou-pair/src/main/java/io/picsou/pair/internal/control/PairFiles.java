@@ -42,9 +42,8 @@ record PairFiles(Pair pair, Consumer<String> out) {
     for (ConnectorRole role : ConnectorRole.values()) {
       read(direction, role)
           .values()
-          .forEach(
-              settings ->
-                  found.put(role, RegisteredConnector.stopped(direction.name(role), settings)));
+          .forEach(settings ->
+              found.put(role, RegisteredConnector.stopped(direction.name(role), settings)));
     }
     return found;
   }
@@ -79,14 +78,13 @@ record PairFiles(Pair pair, Consumer<String> out) {
 
   private void requireConnector(PairLink direction, ConnectorRole role) {
     read(direction, role)
-        .forEach(
-            (file, settings) -> {
-              if (!role.type().equals(settings.get("connector.class"))) {
-                throw RsmException.fatal(
-                    "%s is malformed, or describes another connector. Restore or delete that file, then repeat this command."
-                        .formatted(file));
-              }
-            });
+        .forEach((file, settings) -> {
+          if (!role.type().equals(settings.get("connector.class"))) {
+            throw RsmException.fatal(
+                "%s is malformed, or describes another connector. Restore or delete that file, then repeat this command."
+                    .formatted(file));
+          }
+        });
   }
 
   /** Leaves exactly the given connectors of one link. Call {@link #check} first. */

@@ -239,10 +239,9 @@ public final class PairWorkers {
   Map<ConnectorRole, Map<String, String>> fallbacks(
       PairLink link, Map<ConnectorRole, RegisteredConnector> found) {
     Map<ConnectorRole, Map<String, String>> changed = new EnumMap<>(ConnectorRole.class);
-    found.forEach(
-        (role, connector) ->
-            Tuning.fallBack(link, role, connector, this::warnOnce)
-                .ifPresent(settings -> changed.put(role, settings)));
+    found.forEach((role, connector) ->
+        Tuning.fallBack(link, role, connector, this::warnOnce)
+            .ifPresent(settings -> changed.put(role, settings)));
     return changed;
   }
 
@@ -261,13 +260,12 @@ public final class PairWorkers {
     LinkId tiedTo = new LinkId(source == null ? "" : source.setting(OffsetLinkSetting.NAME));
     return stored(link, role).stream()
         .map(Offset::offset)
-        .filter(
-            offset -> {
-              Object recorded = offset.get(OffsetLinkSetting.FIELD);
-              return (recorded == null || link.id().isEmpty())
-                  ? tiedTo.ownsOffsetOf(recorded)
-                  : link.id().equals(recorded);
-            })
+        .filter(offset -> {
+          Object recorded = offset.get(OffsetLinkSetting.FIELD);
+          return (recorded == null || link.id().isEmpty())
+              ? tiedTo.ownsOffsetOf(recorded)
+              : link.id().equals(recorded);
+        })
         .toList();
   }
 

@@ -131,11 +131,10 @@ public final class Reconciler {
     changes.add(stop);
     Duration overdueAt = time.now().plus(ConnectCluster.OPTIONAL_TIMEOUT);
     Background<Call> request =
-        new Background<>(
-            () -> {
-              workers.change(link, stop);
-              return stop;
-            });
+        new Background<>(() -> {
+          workers.change(link, stop);
+          return stop;
+        });
     try {
       while (request.poll(POLL_INTERVAL).isEmpty()) {
         if (time.now().compareTo(overdueAt) >= 0

@@ -691,10 +691,8 @@ public final class ConnectCluster {
     try {
       return pending
           .await(limit)
-          .orElseThrow(
-              () ->
-                  noAnswer(
-                      "%s has not succeeded within %d s".formatted(request, limit.toSeconds())));
+          .orElseThrow(() ->
+              noAnswer("%s has not succeeded within %d s".formatted(request, limit.toSeconds())));
     } finally {
       pending.cancel();
     }

@@ -60,12 +60,11 @@ public final class FirstContact {
     for (A address : new LinkedHashSet<>(addresses)) {
       requests.put(
           address,
-          new Background<>(
-              () -> {
-                String failure = probe.ask(address);
-                fastest.compareAndSet(null, Time.SYSTEM.now().minus(start));
-                return failure;
-              }));
+          new Background<>(() -> {
+            String failure = probe.ask(address);
+            fastest.compareAndSet(null, Time.SYSTEM.now().minus(start));
+            return failure;
+          }));
     }
     return new Answers<>(requests, isNeeded, limit);
   }

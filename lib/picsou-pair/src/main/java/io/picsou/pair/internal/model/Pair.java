@@ -189,12 +189,11 @@ public record Pair(
     return sides.stream()
         .filter(each -> each.name().equals(name))
         .findFirst()
-        .orElseThrow(
-            () ->
-                invalid(
-                    List.of(
-                        "%s has no side '%s'; it has %s and %s"
-                            .formatted(file, name, sides.get(0).name(), sides.get(1).name()))));
+        .orElseThrow(() ->
+            invalid(
+                List.of(
+                    "%s has no side '%s'; it has %s and %s"
+                        .formatted(file, name, sides.get(0).name(), sides.get(1).name()))));
   }
 
   /** Omits the settings, which contain passwords. */

@@ -71,11 +71,10 @@ public enum SettingKind {
 
   private int longestMatch(String setting) {
     return entries().stream()
-        .filter(
-            each ->
-                each.endsWith("*")
-                    ? setting.startsWith(each.substring(0, each.length() - 1))
-                    : setting.equals(each))
+        .filter(each ->
+            each.endsWith("*")
+                ? setting.startsWith(each.substring(0, each.length() - 1))
+                : setting.equals(each))
         .mapToInt(String::length)
         .max()
         .orElse(0);

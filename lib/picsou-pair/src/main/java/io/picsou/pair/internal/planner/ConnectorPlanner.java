@@ -68,11 +68,10 @@ public final class ConnectorPlanner {
       return pending(goal, Lifecycle::restore).findFirst();
     } else if (goal instanceof Goal.Listed) {
       return requireAll(goal)
-          .map(
-              failure ->
-                  journal.hasLasted(state.changeTimeout())
-                      ? failure
-                      : new Wait("the workers to list the connectors"));
+          .map(failure ->
+              journal.hasLasted(state.changeTimeout())
+                  ? failure
+                  : new Wait("the workers to list the connectors"));
     } else if (goal instanceof Goal.Stopped) {
       return pending(goal, Lifecycle::stop).findFirst();
     } else if (goal instanceof Goal.Removed) {

@@ -117,10 +117,9 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
     }
     return lifecycle(PICSOU_SOURCE)
         .stop()
-        .or(
-            () ->
-                new Lifecycle(ETCD_SINK, state, journal.after(STOP, PICSOU_SOURCE))
-                    .once(REQUEST_REPORTS));
+        .or(() ->
+            new Lifecycle(ETCD_SINK, state, journal.after(STOP, PICSOU_SOURCE))
+                .once(REQUEST_REPORTS));
   }
 
   private Optional<Action> conclude() {
@@ -321,10 +320,9 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
   private List<Integer> partitionsIn(State... states) {
     return IntStream.range(0, partitions())
         .boxed()
-        .filter(
-            each ->
-                List.of(states)
-                    .contains(state.reports().getOrDefault(each, DrainReport.READING).state()))
+        .filter(each ->
+            List.of(states)
+                .contains(state.reports().getOrDefault(each, DrainReport.READING).state()))
         .toList();
   }
 

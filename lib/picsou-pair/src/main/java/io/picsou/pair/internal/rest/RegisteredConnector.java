@@ -73,11 +73,10 @@ public record RegisteredConnector(
   /** Returns a copy in which the tasks of the given workers are UNREACHABLE. */
   public RegisteredConnector withLostWorkers(Collection<WorkerAddress> lost) {
     List<Task> corrected = new ArrayList<>(tasks);
-    corrected.replaceAll(
-        task ->
-            !task.isLost() && lost.stream().anyMatch(each -> each.isWorker(task.worker()))
-                ? new Task(task.id(), task.worker(), UNREACHABLE, task.error())
-                : task);
+    corrected.replaceAll(task ->
+        !task.isLost() && lost.stream().anyMatch(each -> each.isWorker(task.worker()))
+            ? new Task(task.id(), task.worker(), UNREACHABLE, task.error())
+            : task);
     return new RegisteredConnector(name, settings, instance, corrected);
   }
 

@@ -55,19 +55,18 @@ class HandoverTest {
   static Map<String, String> file(String a, String b, boolean namesTopics) {
     Map<String, String> file = new HashMap<>();
     Map.of("a", a, "b", b)
-        .forEach(
-            (side, members) -> {
-              file.put(
-                  side + ".etcd.endpoints",
-                  members
-                      .chars()
-                      .mapToObj(digit -> side + (char) digit + ":1")
-                      .collect(Collectors.joining(",")));
-              if (namesTopics) {
-                file.put(side + ".topic.sent", side + "-sent" + members.length());
-                file.put(side + ".topic.received", side + "-received" + members.length());
-              }
-            });
+        .forEach((side, members) -> {
+          file.put(
+              side + ".etcd.endpoints",
+              members
+                  .chars()
+                  .mapToObj(digit -> side + (char) digit + ":1")
+                  .collect(Collectors.joining(",")));
+          if (namesTopics) {
+            file.put(side + ".topic.sent", side + "-sent" + members.length());
+            file.put(side + ".topic.received", side + "-received" + members.length());
+          }
+        });
     return file;
   }
 
@@ -421,12 +420,11 @@ class HandoverTest {
       model.loseInstance(ConnectorRole.ETCD_SINK);
       model.loseTasks(ConnectorRole.ETCD_SINK);
       left.set(requests);
-      model.afterChange(
-          () -> {
-            if (left.decrementAndGet() == 0) {
-              assertDoesNotThrow(() -> continueWith(Sequel.STOP, file));
-            }
-          });
+      model.afterChange(() -> {
+        if (left.decrementAndGet() == 0) {
+          assertDoesNotThrow(() -> continueWith(Sequel.STOP, file));
+        }
+      });
       apply(file);
 
       start(file, NEVER, null);
@@ -446,12 +444,11 @@ class HandoverTest {
   private boolean start(Map<String, String> file, int requests, RuntimeException failure)
       throws InterruptedException {
     int before = model.changes();
-    model.afterChange(
-        () -> {
-          if (model.changes() - before == requests) {
-            throw failure;
-          }
-        });
+    model.afterChange(() -> {
+      if (model.changes() - before == requests) {
+        throw failure;
+      }
+    });
     try {
       apply(file);
       return true;

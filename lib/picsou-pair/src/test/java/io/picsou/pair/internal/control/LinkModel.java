@@ -122,12 +122,11 @@ final class LinkModel implements Standby {
 
   private static Side side(String name, Map<String, String> file) {
     Map<String, String> own = new TreeMap<>(Map.of("workers", "worker-" + name));
-    file.forEach(
-        (key, value) -> {
-          if (key.startsWith(name + ".")) {
-            own.put(key.substring(2), value);
-          }
-        });
+    file.forEach((key, value) -> {
+      if (key.startsWith(name + ".")) {
+        own.put(key.substring(2), value);
+      }
+    });
     return new Side(name, own);
   }
 
@@ -464,22 +463,21 @@ final class LinkModel implements Standby {
 
   private Object list(PairLink link) {
     Map<String, Object> all = new TreeMap<>();
-    settings.forEach(
-        (role, config) -> {
-          boolean runs = running.contains(role) || phantoms.contains(role);
-          Map<String, String> state = Map.of("state", runs ? "RUNNING" : "STOPPED");
-          boolean hasFailed = role == ETCD_SINK && failsSink.test(config);
-          Object task = hasFailed ? Map.of("state", "FAILED") : state;
-          List<?> tasks =
-              Collections.nCopies(runs ? Integer.parseInt(config.get("tasks.max")) : 0, task);
-          Object status =
-              Map.of(
-                  "connector",
-                  isOrphaned(role) ? Map.of("state", orphans.get(role)) : state,
-                  "tasks",
-                  unassigned.contains(role) ? List.of(Map.of("state", "UNASSIGNED")) : tasks);
-          all.put(link.name(role), Map.of("info", Map.of("config", config), "status", status));
-        });
+    settings.forEach((role, config) -> {
+      boolean runs = running.contains(role) || phantoms.contains(role);
+      Map<String, String> state = Map.of("state", runs ? "RUNNING" : "STOPPED");
+      boolean hasFailed = role == ETCD_SINK && failsSink.test(config);
+      Object task = hasFailed ? Map.of("state", "FAILED") : state;
+      List<?> tasks =
+          Collections.nCopies(runs ? Integer.parseInt(config.get("tasks.max")) : 0, task);
+      Object status =
+          Map.of(
+              "connector",
+              isOrphaned(role) ? Map.of("state", orphans.get(role)) : state,
+              "tasks",
+              unassigned.contains(role) ? List.of(Map.of("state", "UNASSIGNED")) : tasks);
+      all.put(link.name(role), Map.of("info", Map.of("config", config), "status", status));
+    });
     listedAt.keySet().stream()
         .filter(this::isUnlisted)
         .forEach(role -> all.remove(link.name(role)));
@@ -566,12 +564,11 @@ final class LinkModel implements Standby {
             && running.contains(PICSOU_SINK)
             && settings.get(PICSOU_SINK).keySet().stream()
                 .filter(key -> key.matches("picsou.*(replicas|epoch)"))
-                .allMatch(
-                    key ->
-                        settings
-                            .get(PICSOU_SINK)
-                            .get(key)
-                            .equals(settings.get(PICSOU_SOURCE).get(key)));
+                .allMatch(key ->
+                    settings
+                        .get(PICSOU_SINK)
+                        .get(key)
+                        .equals(settings.get(PICSOU_SOURCE).get(key)));
     for (int replica = 0; connects && replica < tasks(PICSOU_SOURCE); replica++) {
       while (offset(PICSOU_SOURCE, replica) < limit
           && 2 * copies(PICSOU_SINK, offset(PICSOU_SOURCE, replica) + 1) > tasks(PICSOU_SINK)) {

@@ -333,11 +333,10 @@ class LinkRepairTest {
 
   private void interruptAfter(int changes) {
     int last = model.changes() + changes;
-    model.afterChange(
-        () -> {
-          if (model.changes() == last) {
-            throw new CancellationException();
-          }
-        });
+    model.afterChange(() -> {
+      if (model.changes() == last) {
+        throw new CancellationException();
+      }
+    });
   }
 }

@@ -117,9 +117,8 @@ class PairFilesTest {
   @ParameterizedTest
   @ValueSource(strings = {"directory=", "directory=pair.properties", "format=yaml", "cluster=East"})
   void aWrongSettingIsNamed(String setting) {
-    assertThatThrownBy(
-            () ->
-                declare(link("command.manifests.format=strimzi", "a.command.manifests." + setting)))
+    assertThatThrownBy(() ->
+            declare(link("command.manifests.format=strimzi", "a.command.manifests." + setting)))
         .hasMessageContaining("command.manifests." + setting.substring(0, setting.indexOf('=')));
   }
 
@@ -153,11 +152,11 @@ class PairFilesTest {
         .isEqualTo(
             yaml.readTree(
                 """
-        apiVersion: kafka.strimzi.io/v1
-        kind: KafkaConnector
-        metadata: {name: a-to-b-etcd-sink, labels: {strimzi.io/cluster: west}}
-        spec: {class: io.picsou.connect.sink.EtcdSinkConnector, version: "1.5", tasksMax: 3, autoRestart: {enabled: true}}
-        """));
+                apiVersion: kafka.strimzi.io/v1
+                kind: KafkaConnector
+                metadata: {name: a-to-b-etcd-sink, labels: {strimzi.io/cluster: west}}
+                spec: {class: io.picsou.connect.sink.EtcdSinkConnector, version: "1.5", tasksMax: 3, autoRestart: {enabled: true}}
+                """));
   }
 
   @ParameterizedTest

@@ -19,13 +19,12 @@ class PlacementTest {
   private static RegisteredConnector on(String workers, String quorum) {
     List<Task> tasks =
         IntStream.range(0, workers.length())
-            .mapToObj(
-                id ->
-                    new Task(
-                        id,
-                        "" + workers.charAt(id),
-                        workers.charAt(id) == '-' ? "UNASSIGNED" : "RUNNING",
-                        null))
+            .mapToObj(id ->
+                new Task(
+                    id,
+                    "" + workers.charAt(id),
+                    workers.charAt(id) == '-' ? "UNASSIGNED" : "RUNNING",
+                    null))
             .toList();
     return new RegisteredConnector("c", Map.of(PairLink.ACK_QUORUM, quorum), tasks.get(0), tasks);
   }

@@ -45,14 +45,13 @@ class PairFilePageTest {
               .toList();
       Map<String, String> settings = LINK.settings(role);
       Tuning.all(LINK, role)
-          .forEach(
-              (key, value) -> {
-                if (key.contains(".override.")) {
-                  settings.put(key, value);
-                } else {
-                  documentedElsewhere.add(key + "=" + value);
-                }
-              });
+          .forEach((key, value) -> {
+            if (key.contains(".override.")) {
+              settings.put(key, value);
+            } else {
+              documentedElsewhere.add(key + "=" + value);
+            }
+          });
       List<String> defaults =
           settings.entrySet().stream()
               .filter(each -> isAllowedWithoutSide(each.getKey()))

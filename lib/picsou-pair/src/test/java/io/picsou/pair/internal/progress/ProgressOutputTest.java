@@ -57,11 +57,10 @@ class ProgressOutputTest {
   @Test
   void isSilentDuringAQuestionAndAfterTheEnd() {
     assertThat(
-            out.whileMuted(
-                () -> {
-                  pass(10);
-                  return true;
-                }))
+            out.whileMuted(() -> {
+              pass(10);
+              return true;
+            }))
         .isTrue();
     out.close();
     pass(10);

@@ -70,13 +70,12 @@ final class Pacer extends ChannelOutboundHandlerAdapter {
     ChannelPromise written = context.newPromise();
     context
         .writeAndFlush(queue.remove(bytes, written), written)
-        .addListener(
-            result -> {
-              if (result.isSuccess()) {
-                busy = false;
-                flush(context);
-              }
-            });
+        .addListener(result -> {
+          if (result.isSuccess()) {
+            busy = false;
+            flush(context);
+          }
+        });
   }
 
   /**

@@ -83,10 +83,9 @@ public final class HandshakeValidator {
     }
     return SharedSettings.compareHellos(mine, theirs).stream()
         .findFirst()
-        .map(
-            each ->
-                mismatchMessage(each.setting(), theirs, each.first(), each.second())
-                    + remedy(each.setting()))
+        .map(each ->
+            mismatchMessage(each.setting(), theirs, each.first(), each.second())
+                + remedy(each.setting()))
         .orElse(null);
   }
 

@@ -167,11 +167,10 @@ public final class HistoryReplay {
    */
   public void onRepeat(Frame entries) throws InterruptedException {
     boolean fillsGap =
-        cursors.removeIf(
-            each ->
-                each.suspectedGap()
-                    .filter(gap -> gap.overlaps(entries.first(), entries.last()))
-                    .isPresent());
+        cursors.removeIf(each ->
+            each.suspectedGap()
+                .filter(gap -> gap.overlaps(entries.first(), entries.last()))
+                .isPresent());
     if (fillsGap) {
       reported = null;
       sender.history(entries.slice(entries.first(), Math.min(entries.last(), log.last())));

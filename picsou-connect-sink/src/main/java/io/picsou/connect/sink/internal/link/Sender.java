@@ -74,11 +74,10 @@ public interface Sender extends AutoCloseable {
     SenderEndpoint endpoint =
         SenderEndpoint.open(config.link(), config.replica(), options, core, log);
     Semaphore progress = new Semaphore(0);
-    endpoint.onProgress(
-        () -> {
-          progress.drainPermits(); // keep at most one permit
-          progress.release();
-        });
+    endpoint.onProgress(() -> {
+      progress.drainPermits(); // keep at most one permit
+      progress.release();
+    });
     return new Sender() {
       @Override
       public boolean offer(Frame frame, Duration timeout) throws InterruptedException {

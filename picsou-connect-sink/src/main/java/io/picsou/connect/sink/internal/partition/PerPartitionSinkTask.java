@@ -160,14 +160,13 @@ public abstract class PerPartitionSinkTask extends SinkTask {
       Map<TopicPartition, OffsetAndMetadata> currentOffsets) {
     Map<TopicPartition, OffsetAndMetadata> positions = buffer.positionsBefore(currentOffsets);
     Map<TopicPartition, OffsetAndMetadata> safe = new HashMap<>();
-    tasks.forEach(
-        (partition, task) -> {
-          OffsetAndMetadata current = positions.get(partition);
-          if (current != null) {
-            commit.startsAt(partition, current.offset());
-          }
-          safe.putAll(task.preCommit(current == null ? Map.of() : Map.of(partition, current)));
-        });
+    tasks.forEach((partition, task) -> {
+      OffsetAndMetadata current = positions.get(partition);
+      if (current != null) {
+        commit.startsAt(partition, current.offset());
+      }
+      safe.putAll(task.preCommit(current == null ? Map.of() : Map.of(partition, current)));
+    });
     timeout.apply();
     return commit.complete(safe, positions);
   }

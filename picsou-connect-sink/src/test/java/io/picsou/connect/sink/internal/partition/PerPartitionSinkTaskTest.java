@@ -83,9 +83,8 @@ class PerPartitionSinkTaskTest {
         return Map.of();
       }
       Map<TopicPartition, OffsetAndMetadata> offsets = new HashMap<>();
-      currentOffsets.forEach(
-          (partition, current) ->
-              offsets.put(partition, new OffsetAndMetadata(Math.min(safe, current.offset()))));
+      currentOffsets.forEach((partition, current) ->
+          offsets.put(partition, new OffsetAndMetadata(Math.min(safe, current.offset()))));
       return offsets;
     }
 

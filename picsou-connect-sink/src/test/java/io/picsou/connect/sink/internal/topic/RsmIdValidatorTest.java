@@ -99,14 +99,13 @@ class RsmIdValidatorTest {
 
   private static ConnectHeaders pass(HeaderConverter converter, Map<String, String> headers) {
     ConnectHeaders passed = new ConnectHeaders();
-    headers.forEach(
-        (name, text) ->
-            passed.add(
+    headers.forEach((name, text) ->
+        passed.add(
+            name,
+            converter.toConnectHeader(
+                "log",
                 name,
-                converter.toConnectHeader(
-                    "log",
-                    name,
-                    converter.fromConnectHeader("log", name, Schema.STRING_SCHEMA, text))));
+                converter.fromConnectHeader("log", name, Schema.STRING_SCHEMA, text))));
     return passed;
   }
 

@@ -73,9 +73,8 @@ public final class PrefixList {
   public static Map<String, Object> content(StartPlan plan) {
     Map<String, Set<String>> groups = new TreeMap<>();
     plan.settings()
-        .forEach(
-            (prefix, text) ->
-                groups.computeIfAbsent(text, key -> new TreeSet<>()).add(KeyList.encode(prefix)));
+        .forEach((prefix, text) ->
+            groups.computeIfAbsent(text, key -> new TreeSet<>()).add(KeyList.encode(prefix)));
     String settings =
         groups.entrySet().stream()
             .map(each -> String.join(",", each.getValue()) + " " + each.getKey())
@@ -151,10 +150,9 @@ public final class PrefixList {
     if (config.heartbeatTopic() == null) {
       return;
     }
-    polled.forEach(
-        each ->
-            revisions.put(
-                each.sourcePartition(), (Long) each.sourceOffset().get(CaptureOffset.REVISION)));
+    polled.forEach(each ->
+        revisions.put(
+            each.sourcePartition(), (Long) each.sourceOffset().get(CaptureOffset.REVISION)));
     long revision = Collections.min(revisions.values());
     boolean refresh =
         first.changes().isEmpty()

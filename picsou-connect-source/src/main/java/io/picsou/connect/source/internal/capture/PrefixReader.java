@@ -90,10 +90,9 @@ public final class PrefixReader {
     Duration idleInterval =
         Duration.ofSeconds(1L + (plan.starts().size() - 1) / IDLE_CHECKS_PER_SECOND);
     return plan.starts().stream()
-        .map(
-            start ->
-                new PrefixReader(
-                    config, members, start, digests.of(start.prefix()), buffer, idleInterval))
+        .map(start ->
+            new PrefixReader(
+                config, members, start, digests.of(start.prefix()), buffer, idleInterval))
         .toList();
   }
 

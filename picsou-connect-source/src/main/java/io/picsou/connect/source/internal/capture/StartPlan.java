@@ -66,14 +66,13 @@ public record StartPlan(
     Map<String, String> recordedEffects = PrefixList.parseEffects(list);
     Map<ByteString, CaptureOffset> stored = read(storage, prefixes, listed);
     stored.replaceAll((prefix, offset) -> offset.orWith(recorded.get(prefix)));
-    stored.forEach(
-        (prefix, offset) -> {
-          Coverage coverage = offset.coverage();
-          if (coverage == null || coverage.isOfTopic(config.topic())) {
-            checkForm(config, prefix, coverage, recordedEffects);
-            prefixes.forEach(each -> checkOverlap(prefix, offset, each, stored.get(each)));
-          }
-        });
+    stored.forEach((prefix, offset) -> {
+      Coverage coverage = offset.coverage();
+      if (coverage == null || coverage.isOfTopic(config.topic())) {
+        checkForm(config, prefix, coverage, recordedEffects);
+        prefixes.forEach(each -> checkOverlap(prefix, offset, each, stored.get(each)));
+      }
+    });
     Set<ByteString> used = new HashSet<>(prefixes);
     used.addAll(stored.keySet());
     used.remove(ByteString.EMPTY);
@@ -115,12 +114,11 @@ public record StartPlan(
     Map<ByteString, CaptureOffset> stored = new HashMap<>();
     storage
         .offsets(partitions.keySet())
-        .forEach(
-            (partition, offset) -> {
-              if (offset != null) {
-                stored.put(partitions.get(partition), CaptureOffset.parse(offset));
-              }
-            });
+        .forEach((partition, offset) -> {
+          if (offset != null) {
+            stored.put(partitions.get(partition), CaptureOffset.parse(offset));
+          }
+        });
     return stored;
   }
 

@@ -38,10 +38,8 @@ record Transformations(WorkerSettings worker) {
         for (String prefix : List.of(prefix(alias), predicatePrefix(alias))) {
           names()
               .filter(name -> name.startsWith(prefix) && !name.equals(prefix + "predicate"))
-              .forEach(
-                  name ->
-                      text.append(
-                          name.substring(prefix.length()) + "=" + worker.text(name) + "\n"));
+              .forEach(name ->
+                  text.append(name.substring(prefix.length()) + "=" + worker.text(name) + "\n"));
           text.append('\n');
         }
       }

@@ -57,15 +57,14 @@ public final class ClusterSplit {
     }
     Map<View, List<String>> clusters = new LinkedHashMap<>();
     askAll(config, grace)
-        .forEach(
-            (endpoint, view) -> {
-              View same =
-                  clusters.keySet().stream()
-                      .filter(each -> !each.excludes(view) && !view.excludes(each))
-                      .findFirst()
-                      .orElse(view);
-              clusters.computeIfAbsent(same, each -> new ArrayList<>()).add(endpoint);
-            });
+        .forEach((endpoint, view) -> {
+          View same =
+              clusters.keySet().stream()
+                  .filter(each -> !each.excludes(view) && !view.excludes(each))
+                  .findFirst()
+                  .orElse(view);
+          clusters.computeIfAbsent(same, each -> new ArrayList<>()).add(endpoint);
+        });
     if (clusters.size() <= 1) {
       return Optional.empty();
     }

@@ -63,12 +63,8 @@ public final class LeaseClient implements AutoCloseable {
   public Set<Long> grant(Map<Long, Long> ttls) throws InterruptedException {
     List<LeaseGrantRequest> grants =
         ttls.entrySet().stream()
-            .map(
-                each ->
-                    LeaseGrantRequest.newBuilder()
-                        .setID(each.getKey())
-                        .setTTL(each.getValue())
-                        .build())
+            .map(each ->
+                LeaseGrantRequest.newBuilder().setID(each.getKey()).setTTL(each.getValue()).build())
             .toList();
     return requests.callAll("granting leases", grants, LeaseClient::grantUnlessPresent).stream()
         .map(LeaseGrantResponse::getID)

@@ -74,11 +74,10 @@ class MergeCursorTest {
             .map(ByteString::copyFrom);
     return Arbitraries.maps(keys, Arbitraries.of("1", "2").map(MergeCursorTest::bytes))
         .ofMaxSize(30)
-        .map(
-            each -> {
-              Map<ByteString, ByteString> sorted = new TreeMap<>(ORDER);
-              sorted.putAll(each);
-              return sorted;
-            });
+        .map(each -> {
+          Map<ByteString, ByteString> sorted = new TreeMap<>(ORDER);
+          sorted.putAll(each);
+          return sorted;
+        });
   }
 }

@@ -79,15 +79,14 @@ class RangeWatchIT {
       await()
           .pollInSameThread()
           .pollInterval(Duration.ofMillis(1))
-          .until(
-              () -> {
-                LastRevision last = new LastRevision(read.get(read.size() - 1), 0);
-                List<RevisionEvents> next = watch.next(last, Duration.ofMillis(100));
-                if (next != null) {
-                  next.forEach(each -> read.add(each.revision()));
-                }
-                return read.contains(AFTER_GAP);
-              });
+          .until(() -> {
+            LastRevision last = new LastRevision(read.get(read.size() - 1), 0);
+            List<RevisionEvents> next = watch.next(last, Duration.ofMillis(100));
+            if (next != null) {
+              next.forEach(each -> read.add(each.revision()));
+            }
+            return read.contains(AFTER_GAP);
+          });
     } finally {
       server.shutdownNow();
     }

@@ -59,11 +59,10 @@ public record CopyProgress(long copied, long total) {
   public static boolean isPaced(Site primary, Site standby) throws InterruptedException {
     ClusterState state = new RoleStore(standby).read(primary).state();
     KeyValue stored =
-        Requests.ifAllowed(
-            () ->
-                primary
-                    .etcd()
-                    .get("reading the snapshot marker", standby.sinkKeys().snapshotMarker(), 0));
+        Requests.ifAllowed(() ->
+            primary
+                .etcd()
+                .get("reading the snapshot marker", standby.sinkKeys().snapshotMarker(), 0));
     if (stored == null
         || !state.hasOwnCheckpoint()
         || !SnapshotMarker.isPacing(stored.getValue())) {

@@ -132,20 +132,19 @@ final class LiveComparison implements AutoCloseable {
     KeyJudge judge = newJudge();
     scannedBytes = 0;
     return keys.resuming(progress)
-            .runAtCurrent(
-                key -> {
-                  Page.Item original = key.sourceItem();
-                  scannedBytes += KEY_BYTES + (original == null ? 0 : original.value().size());
-                  if (original != null && original.leased()) {
-                    leased.add(hash(key.suffix()));
-                  }
-                  if (!judge.isPlainlyEqual(key)) {
-                    Unsettled found = unsettle(key.suffix());
-                    found.original = Change.of(original);
-                    found.copy = Change.of(key.targetItem());
-                  }
-                  return scannedBytes < maxBytes && unsettled.size() <= ChangeFeed.MAX_KEYS;
-                })
+            .runAtCurrent(key -> {
+              Page.Item original = key.sourceItem();
+              scannedBytes += KEY_BYTES + (original == null ? 0 : original.value().size());
+              if (original != null && original.leased()) {
+                leased.add(hash(key.suffix()));
+              }
+              if (!judge.isPlainlyEqual(key)) {
+                Unsettled found = unsettle(key.suffix());
+                found.original = Change.of(original);
+                found.copy = Change.of(key.targetItem());
+              }
+              return scannedBytes < maxBytes && unsettled.size() <= ChangeFeed.MAX_KEYS;
+            })
         == ResumingComparison.End.FINISHED;
   }
 
@@ -182,14 +181,13 @@ final class LiveComparison implements AutoCloseable {
     keysWithoutLease = 0;
     lastPut = 0;
     keys.resuming(progress)
-        .runAtCurrent(
-            key -> {
-              if (key.sourceItem() != null) {
-                lastPut = Math.max(lastPut, key.sourceItem().revision());
-                keysWithoutLease += key.sourceItem().leased() ? 0 : 1;
-              }
-              return judge.accepts(key) || !judge.hasSeenEnough();
-            });
+        .runAtCurrent(key -> {
+          if (key.sourceItem() != null) {
+            lastPut = Math.max(lastPut, key.sourceItem().revision());
+            keysWithoutLease += key.sourceItem().leased() ? 0 : 1;
+          }
+          return judge.accepts(key) || !judge.hasSeenEnough();
+        });
     writes += keysWithoutLease != keysBefore || lastPut > putBefore ? 1 : 0;
   }
 

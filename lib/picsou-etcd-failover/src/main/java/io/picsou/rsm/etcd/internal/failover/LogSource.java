@@ -79,14 +79,13 @@ public record LogSource(EtcdCaller etcd, SinkKeys keys) implements Replication.P
    */
   boolean hurrySnapshot() throws InterruptedException {
     return Boolean.TRUE.equals(
-        Requests.ifAllowed(
-            () -> {
-              boolean isPacing = SnapshotMarker.isPacing(readMarker());
-              if (isPacing) {
-                requestSnapshot(/* isUrgent= */ true);
-              }
-              return isPacing;
-            }));
+        Requests.ifAllowed(() -> {
+          boolean isPacing = SnapshotMarker.isPacing(readMarker());
+          if (isPacing) {
+            requestSnapshot(/* isUrgent= */ true);
+          }
+          return isPacing;
+        }));
   }
 
   private ByteString readMarker() throws InterruptedException {

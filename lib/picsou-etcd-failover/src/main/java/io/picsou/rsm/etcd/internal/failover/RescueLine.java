@@ -71,10 +71,8 @@ final class RescueLine {
     return Arrays.stream(Kind.values())
         .filter(kind -> kind.name().equalsIgnoreCase(word))
         .findFirst()
-        .orElseThrow(
-            () ->
-                new IllegalArgumentException(
-                    "the first word must be diverged, leased or superseded"));
+        .orElseThrow(() ->
+            new IllegalArgumentException("the first word must be diverged, leased or superseded"));
   }
 
   /** Decodes {@code %XX} escapes, and encodes all other characters as UTF-8. */

@@ -189,10 +189,9 @@ final class RoleStore {
         && all.stream()
             .map(StoredRecord::record)
             .filter(each -> each.role() != Role.PROMOTING && each.epoch() >= record.epoch())
-            .noneMatch(
-                each ->
-                    each.upstream().checkpoint().isEmpty()
-                        || each.upstream().checkpoint().equals(record.upstream().checkpoint()));
+            .noneMatch(each ->
+                each.upstream().checkpoint().isEmpty()
+                    || each.upstream().checkpoint().equals(record.upstream().checkpoint()));
   }
 
   static StoredRecord parse(String siteName, KeyValue stored) {

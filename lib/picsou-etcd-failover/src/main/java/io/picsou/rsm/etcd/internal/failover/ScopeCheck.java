@@ -62,11 +62,10 @@ public record ScopeCheck(Site primary, Site standby) {
   private boolean isScopeOfLog() throws InterruptedException {
     SinkKeys log = standby.sinkKeys();
     LogOwner owner =
-        Requests.ifAllowed(
-            () ->
-                LogOwner.of(
-                    primary.etcd().get(READING, log.owner(), 0),
-                    primary.etcd().get(READING, log.sourceName(), 0)));
+        Requests.ifAllowed(() ->
+            LogOwner.of(
+                primary.etcd().get(READING, log.owner(), 0),
+                primary.etcd().get(READING, log.sourceName(), 0)));
     return owner != null && owner.keys().equals(primary.replicatedKeys().digest());
   }
 }

@@ -85,11 +85,9 @@ record Seeder(
     List<RequestOp> operations =
         new ArrayList<>(replication.resetCheckpointOperations(savedRevision));
     operations.add(Requests.delete(CopyAge.key(target.config(), target.checkpointKey())));
-    former.forEach(
-        key ->
-            operations.add(
-                Requests.deletePrefix(
-                    LeaseKeys.of(key, target.config().appliedPrefix()).prefix())));
+    former.forEach(key ->
+        operations.add(
+            Requests.deletePrefix(LeaseKeys.of(key, target.config().appliedPrefix()).prefix())));
     if (!writeStandby(record, contents, operations)) {
       return Outcome.STALE;
     }

@@ -95,11 +95,10 @@ public record StandbyHistory(Site primary, Site standby, Operator operator) {
       return Optional.empty();
     }
     return findContradiction(state, scope, revision)
-        .map(
-            each ->
-                explain(
-                    "%s is not a true copy of %s: it differs in key %s. Either %2$s has lost writes, or a client has changed %1$s"
-                        .formatted(standby.name(), primary.name(), KeyText.of(each))));
+        .map(each ->
+            explain(
+                "%s is not a true copy of %s: it differs in key %s. Either %2$s has lost writes, or a client has changed %1$s"
+                    .formatted(standby.name(), primary.name(), KeyText.of(each))));
   }
 
   private TimelineStore.Verdict judge(AppliedHistory history, Checkpoint checkpoint, Scope scope)

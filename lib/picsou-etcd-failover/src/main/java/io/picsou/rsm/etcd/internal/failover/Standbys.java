@@ -166,10 +166,9 @@ public record Standbys(String name, EtcdCaller etcd, EtcdConfig config, List<Str
     // A record from the time before the sink says nothing: the sink may have taken over its keys.
     List<Scope> taken = new ArrayList<>(mirrored);
     records.stream()
-        .filter(
-            each ->
-                each.record().role() == Role.STANDBY
-                    || each.writtenAt() > checkpoint.getCreateRevision())
+        .filter(each ->
+            each.record().role() == Role.STANDBY
+                || each.writtenAt() > checkpoint.getCreateRevision())
         .forEach(each -> taken.add(each.record().scope()));
     Scope remaining = wanted;
     for (Scope each : taken) {

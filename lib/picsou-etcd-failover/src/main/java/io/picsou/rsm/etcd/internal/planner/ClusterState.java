@@ -349,10 +349,9 @@ public record ClusterState(
     }
     List<RoleRecord> own =
         promotedRanges().stream()
-            .filter(
-                each ->
-                    other.records.stream()
-                        .noneMatch(copy -> copy.ancestry().includes(each.promotion())))
+            .filter(each ->
+                other.records.stream()
+                    .noneMatch(copy -> copy.ancestry().includes(each.promotion())))
             .toList();
     return new ClusterState(
         access, clusterId, addresses, revision, scope, checkpointKey, own, null);

@@ -130,11 +130,10 @@ final class ReplicationPlanner {
   /** A demotion for some of the keys says nothing about the primary of the others. */
   private boolean isSuperseded(RoleRecord promoted) {
     return source.records().stream()
-        .filter(
-            each ->
-                each.role() != Role.DEMOTED
-                    || each.scope().contains(promoted.scope())
-                    || each.scope().contains(source.scope()))
+        .filter(each ->
+            each.role() != Role.DEMOTED
+                || each.scope().contains(promoted.scope())
+                || each.scope().contains(source.scope()))
         .anyMatch(each -> each.supersedes(promoted));
   }
 

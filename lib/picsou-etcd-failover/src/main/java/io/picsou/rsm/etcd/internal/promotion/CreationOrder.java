@@ -100,10 +100,9 @@ record CreationOrder(List<LeasedKey> recreated, List<Round> rounds) {
     }
     return all.stream()
         .filter(key -> key.isValid() && key.state() != LeasedKey.State.PENDING)
-        .filter(
-            key ->
-                key.lease().created()
-                    > oldestPending.getOrDefault(directory(key, all.size()), Long.MAX_VALUE))
+        .filter(key ->
+            key.lease().created()
+                > oldestPending.getOrDefault(directory(key, all.size()), Long.MAX_VALUE))
         .toList();
   }
 
@@ -116,9 +115,8 @@ record CreationOrder(List<LeasedKey> recreated, List<Round> rounds) {
   private static CreationOrder ofDirectories(
       Collection<List<LeasedKey>> directories, ToLongFunction<LeasedKey> ttl) {
     NavigableMap<Long, List<Round>> stages = new TreeMap<>();
-    STAGES.forEach(
-        each ->
-            stages.put(each, new ArrayList<>(List.of(new Round(Write.ATTACH, new ArrayList<>())))));
+    STAGES.forEach(each ->
+        stages.put(each, new ArrayList<>(List.of(new Round(Write.ATTACH, new ArrayList<>())))));
     List<LeasedKey> recreated = new ArrayList<>();
     for (List<LeasedKey> directory : directories) {
       List<Round> stage =

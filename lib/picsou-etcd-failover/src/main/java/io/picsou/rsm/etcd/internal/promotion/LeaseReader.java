@@ -78,9 +78,8 @@ final class LeaseReader {
       page = reader.next();
       readKeys(
           page.items().stream()
-              .map(
-                  each ->
-                      new Stored(each.suffix(), LeaseRecord.decode(each.value()), each.revision()))
+              .map(each ->
+                  new Stored(each.suffix(), LeaseRecord.decode(each.value()), each.revision()))
               .toList(),
           consumer);
       done += page.items().size();

@@ -197,13 +197,8 @@ final class LeaseRestorer {
   private boolean tryBulk(List<LeasedKey> keys, long lease) throws InterruptedException {
     List<RequestOp> puts =
         keys.stream()
-            .map(
-                key ->
-                    put(
-                        PutRequest.newBuilder()
-                            .setKey(key.key())
-                            .setLease(lease)
-                            .setIgnoreValue(true)))
+            .map(key ->
+                put(PutRequest.newBuilder().setKey(key.key()).setLease(lease).setIgnoreValue(true)))
             .toList();
     try {
       owner.commitOnce(ATTACHING, NestedTransactions.within(plan.limits().maxOps(), puts));

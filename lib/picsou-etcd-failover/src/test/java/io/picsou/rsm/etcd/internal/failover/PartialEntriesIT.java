@@ -104,15 +104,14 @@ class PartialEntriesIT {
   private void append(Map<String, Value> changes) {
     ChangeSet entry = new ChangeSet();
     Map<String, Value> state = new HashMap<>(states.get(log.size()));
-    changes.forEach(
-        (key, value) -> {
-          if (value == null) {
-            entry.set(bytes(key), null);
-          } else {
-            entry.set(bytes(key), bytes(value.text()), new KeyLease(value.lease(), value.lease()));
-          }
-          state.compute(key, (unused, old) -> value);
-        });
+    changes.forEach((key, value) -> {
+      if (value == null) {
+        entry.set(bytes(key), null);
+      } else {
+        entry.set(bytes(key), bytes(value.text()), new KeyLease(value.lease(), value.lease()));
+      }
+      state.compute(key, (unused, old) -> value);
+    });
     log.add(entry);
     states.add(state);
   }
@@ -152,15 +151,14 @@ class PartialEntriesIT {
     Map<String, KeyValue> all = new HashMap<>();
     client.read(each -> all.put(each.getKey().toStringUtf8(), each));
     Map<String, Value> values = new HashMap<>();
-    all.forEach(
-        (key, each) -> {
-          if (key.startsWith(DATA)) {
-            KeyValue record = all.get(LEASES.record(each.getKey()).toStringUtf8());
-            boolean leased = record != null && record.getModRevision() >= each.getModRevision();
-            long lease = leased ? LeaseRecord.decode(record.getValue()).lease().id() : 0;
-            values.put(key, new Value(each.getValue().toStringUtf8(), lease));
-          }
-        });
+    all.forEach((key, each) -> {
+      if (key.startsWith(DATA)) {
+        KeyValue record = all.get(LEASES.record(each.getKey()).toStringUtf8());
+        boolean leased = record != null && record.getModRevision() >= each.getModRevision();
+        long lease = leased ? LeaseRecord.decode(record.getValue()).lease().id() : 0;
+        values.put(key, new Value(each.getValue().toStringUtf8(), lease));
+      }
+    });
     return values;
   }
 

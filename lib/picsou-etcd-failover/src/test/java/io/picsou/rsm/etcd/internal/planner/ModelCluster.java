@@ -83,12 +83,11 @@ final class ModelCluster {
   /** The values of the keys with a prefix. */
   Map<String, String> content(String prefix) {
     Map<String, String> content = new TreeMap<>();
-    keys.forEach(
-        (key, value) -> {
-          if (key.startsWith(prefix)) {
-            content.put(key, value.text());
-          }
-        });
+    keys.forEach((key, value) -> {
+      if (key.startsWith(prefix)) {
+        content.put(key, value.text());
+      }
+    });
     return content;
   }
 

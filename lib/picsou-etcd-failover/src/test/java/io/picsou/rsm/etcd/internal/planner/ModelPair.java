@@ -224,10 +224,9 @@ final class ModelPair {
 
   static boolean hasForeignWrites(ModelCluster target, String prefix) {
     return target.keys.entrySet().stream()
-        .anyMatch(
-            each ->
-                each.getKey().startsWith(prefix)
-                    && each.getValue().revision() > target.checkpoint.ownedUpTo());
+        .anyMatch(each ->
+            each.getKey().startsWith(prefix)
+                && each.getValue().revision() > target.checkpoint.ownedUpTo());
   }
 
   /** What the real executor would read from a cluster. */

@@ -109,11 +109,10 @@ class PlannerModelTest {
   private static List<ModelPair> statesOfRejoin(ModelPair pair) {
     List<ModelPair> states = new ArrayList<>();
     new ModelCommand(pair, 1, START, SCOPE, true)
-        .run(
-            (step, command) -> {
-              assertThat(step).isNotInstanceOf(Step.Seed.class);
-              states.add(pair.copy());
-            });
+        .run((step, command) -> {
+          assertThat(step).isNotInstanceOf(Step.Seed.class);
+          states.add(pair.copy());
+        });
     assertThat(isHealthy(pair, 1)).isTrue();
     return states;
   }

@@ -228,10 +228,9 @@ class RandomWalkModelTest {
       }
       running.removeIf(each -> each.arguments.uses(cluster));
       // An epoch is safe for as long as the cluster that has recorded its use keeps its data.
-      services.removeIf(
-          each ->
-              !each.consent().isEmpty()
-                  && cluster.equals(recorded.contains(each) ? each.source() : each.target()));
+      services.removeIf(each ->
+          !each.consent().isEmpty()
+              && cluster.equals(recorded.contains(each) ? each.source() : each.target()));
     }
 
     /**
@@ -288,16 +287,15 @@ class RandomWalkModelTest {
     /** Returns the ranges that {@code picsou promote} finds. */
     private static List<String> promotable(WalkCluster cluster) {
       Set<String> ranges = new TreeSet<>(cluster.checkpoints.keySet());
-      cluster.records.forEach(
-          (prefix, stored) -> {
-            if (stored.record().scope().isSameAs(WalkCluster.scope(prefix))) {
-              ranges.add(prefix);
-            } else {
-              WalkWorld.RANGES.stream()
-                  .filter(range -> stored.record().scope().overlaps(WalkCluster.scope(range)))
-                  .forEach(ranges::add);
-            }
-          });
+      cluster.records.forEach((prefix, stored) -> {
+        if (stored.record().scope().isSameAs(WalkCluster.scope(prefix))) {
+          ranges.add(prefix);
+        } else {
+          WalkWorld.RANGES.stream()
+              .filter(range -> stored.record().scope().overlaps(WalkCluster.scope(range)))
+              .forEach(ranges::add);
+        }
+      });
       return List.copyOf(ranges);
     }
 
@@ -349,10 +347,8 @@ class RandomWalkModelTest {
             boolean promoted =
                 each.recordsOf(range).stream()
                     .map(key -> each.records.get(key).record())
-                    .anyMatch(
-                        record ->
-                            record.isPromoted()
-                                && record.scope().contains(WalkCluster.scope(range)));
+                    .anyMatch(record ->
+                        record.isPromoted() && record.scope().contains(WalkCluster.scope(range)));
             text.append(each.content(range)).append(each.checkpoints.get(range)).append(promoted);
           }
         }

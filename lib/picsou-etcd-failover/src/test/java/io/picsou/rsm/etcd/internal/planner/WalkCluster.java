@@ -136,15 +136,14 @@ final class WalkCluster {
   long commit(int digest, Map<String, Write> writes) {
     long number = now().number() + 1;
     Map<String, Value> keys = new TreeMap<>(now().keys());
-    writes.forEach(
-        (key, write) -> {
-          Value old = visible(now(), key);
-          if (write == null) {
-            keys.remove(key);
-          } else {
-            keys.put(key, new Value(write, number, old == null ? number : old.created()));
-          }
-        });
+    writes.forEach((key, write) -> {
+      Value old = visible(now(), key);
+      if (write == null) {
+        keys.remove(key);
+      } else {
+        keys.put(key, new Value(write, number, old == null ? number : old.created()));
+      }
+    });
     history.add(new Revision(number, digest, keys));
     return number;
   }
@@ -189,12 +188,11 @@ final class WalkCluster {
     Map<String, Integer> content = new TreeMap<>();
     now()
         .keys()
-        .forEach(
-            (key, value) -> {
-              if (key.startsWith(prefix) && !value.write().deletion()) {
-                content.put(key, value.write().id());
-              }
-            });
+        .forEach((key, value) -> {
+          if (key.startsWith(prefix) && !value.write().deletion()) {
+            content.put(key, value.write().id());
+          }
+        });
     return content;
   }
 
@@ -225,14 +223,12 @@ final class WalkCluster {
   /** Returns the prefixes of the records that concern some keys, with the effective one first. */
   List<String> recordsOf(String prefix) {
     return records.keySet().stream()
-        .filter(
-            each ->
-                each.equals(prefix) || records.get(each).record().scope().overlaps(scope(prefix)))
+        .filter(each ->
+            each.equals(prefix) || records.get(each).record().scope().overlaps(scope(prefix)))
         .sorted(
-            Comparator.<String, Boolean>comparing(
-                    each ->
-                        each.equals(prefix)
-                            && records.get(each).record().role() == RoleRecord.Role.PROMOTING)
+            Comparator.<String, Boolean>comparing(each ->
+                    each.equals(prefix)
+                        && records.get(each).record().role() == RoleRecord.Role.PROMOTING)
                 .thenComparing(each -> records.get(each).record().scope().contains(scope(prefix)))
                 .thenComparingLong(each -> records.get(each).record().epoch())
                 .thenComparing(each -> records.get(each).record().scope().isSameAs(scope(prefix)))
@@ -292,11 +288,9 @@ final class WalkCluster {
             "%s (%s, %s) at %d:".formatted(address, clusterId, accessAsSource, now().number()));
     now()
         .keys()
-        .forEach(
-            (key, value) ->
-                text.append(
-                    " %s %s @%d/%d,"
-                        .formatted(key, value.write(), value.created(), value.revision())));
+        .forEach((key, value) ->
+            text.append(
+                " %s %s @%d/%d,".formatted(key, value.write(), value.created(), value.revision())));
     records.forEach(
         (prefix, stored) -> text.append("%n  '%s': %s".formatted(prefix, stored.record())));
     checkpoints.forEach(

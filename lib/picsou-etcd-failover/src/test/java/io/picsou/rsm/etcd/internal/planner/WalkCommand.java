@@ -324,10 +324,9 @@ final class WalkCommand {
     world.rejoins++;
     boolean hasForeignWrites =
         target.now().keys().entrySet().stream()
-            .anyMatch(
-                each ->
-                    each.getKey().startsWith(prefix)
-                        && each.getValue().revision() > proven.writtenAt());
+            .anyMatch(each ->
+                each.getKey().startsWith(prefix)
+                    && each.getValue().revision() > proven.writtenAt());
     storeStandby(record);
     target.checkpoints.put(prefix, proven);
     return hasForeignWrites ? planAgain() : null;

@@ -116,11 +116,10 @@ class CreationOrderTest {
       }
       for (int attempt = 1; attempt < 4; attempt++) {
         promote(keys, attempt * 1_000L, random.nextInt(2 * count), random);
-        keys.replaceAll(
-            key ->
-                key.state() == LeasedKey.State.ATTACHED && random.nextInt(5) == 0
-                    ? changed(key, LeasedKey.State.PENDING, 0)
-                    : key);
+        keys.replaceAll(key ->
+            key.state() == LeasedKey.State.ATTACHED && random.nextInt(5) == 0
+                ? changed(key, LeasedKey.State.PENDING, 0)
+                : key);
       }
       promote(keys, 4_000, Integer.MAX_VALUE, random);
       Map<ByteString, Long> latest = new HashMap<>();

@@ -30,11 +30,10 @@ final class SnapshotScan {
 
   SnapshotScan(Connection connection, KeyIntervals keys, ByteString nextKey) {
     KeyPages reader =
-        new KeyPages(
-            request -> {
-              response = connection.range(request.get());
-              return response;
-            });
+        new KeyPages(request -> {
+          response = connection.range(request.get());
+          return response;
+        });
     this.pages = reader.at(0, keys.within(new KeyInterval(nextKey, ByteString.EMPTY)), false);
   }
 

@@ -117,41 +117,38 @@ public final class LeaseLedger {
         Collection<ByteString> changed, LeaseChanges changes, int maxDeletes, long maxDeleteBytes) {
       this.changes = changes;
       Set<Long> attached = new HashSet<>();
-      changes.keys.forEach(
-          (key, lease) -> {
-            if (lease.exists()) {
-              attached.add(lease.id());
-              writes.put(layout.record(key), new LeaseRecord(lease, null).encode());
-            } else {
-              detached.add(key);
-            }
-          });
+      changes.keys.forEach((key, lease) -> {
+        if (lease.exists()) {
+          attached.add(lease.id());
+          writes.put(layout.record(key), new LeaseRecord(lease, null).encode());
+        } else {
+          detached.add(key);
+        }
+      });
       for (ByteString key : changed) {
         if (!changes.keys.containsKey(key) && leaseByKey.containsKey(key)) {
           detached.add(key);
         }
       }
       planTables(attached);
-      changes.facts.forEach(
-          (fact, number) -> {
-            Long absent = fact == SourceFact.STANDBY ? Long.valueOf(0) : null;
-            if (!number.equals(facts.getOrDefault(fact, absent))) {
-              writes.put(layout.fact(fact), SourceFact.encode(number));
-            }
-          });
+      changes.facts.forEach((fact, number) -> {
+        Long absent = fact == SourceFact.STANDBY ? Long.valueOf(0) : null;
+        if (!number.equals(facts.getOrDefault(fact, absent))) {
+          writes.put(layout.fact(fact), SourceFact.encode(number));
+        }
+      });
       planDeletes(maxDeletes, maxDeleteBytes);
     }
 
     private void planTables(Set<Long> attached) {
       List<Long> unrecorded = new ArrayList<>();
-      changes.ttls.forEach(
-          (lease, seconds) -> {
-            Ttl known = ttls.get(lease);
-            boolean used = attached.contains(lease) || keyCountByLease.contains(lease);
-            if (used && (known == null || known.seconds() != seconds)) {
-              unrecorded.add(lease);
-            }
-          });
+      changes.ttls.forEach((lease, seconds) -> {
+        Ttl known = ttls.get(lease);
+        boolean used = attached.contains(lease) || keyCountByLease.contains(lease);
+        if (used && (known == null || known.seconds() != seconds)) {
+          unrecorded.add(lease);
+        }
+      });
       for (List<Long> leases : Iterables.partition(unrecorded, LEASES_PER_TABLE)) {
         Map<Long, Long> table = new LinkedHashMap<>();
         leases.forEach(lease -> table.put(lease, changes.ttls.get(lease)));
@@ -210,13 +207,12 @@ public final class LeaseLedger {
 
   private void addTable(long number, Map<Long, Long> table) {
     nextTableNumber = number + 1;
-    table.forEach(
-        (lease, seconds) -> {
-          if (keyCountByLease.contains(lease)) {
-            leaseCountByTable.add(number);
-            release(ttls.put(lease, new Ttl(seconds, number)));
-          }
-        });
+    table.forEach((lease, seconds) -> {
+      if (keyCountByLease.contains(lease)) {
+        leaseCountByTable.add(number);
+        release(ttls.put(lease, new Ttl(seconds, number)));
+      }
+    });
     if (!leaseCountByTable.contains(number)) {
       garbage.add(layout.table(number));
     }

@@ -126,10 +126,9 @@ public final class ChainState {
   /** Returns the keys of the checkpoints of all mirrors and sinks. */
   private List<ByteString> checkpoints() {
     return stored.keySet().stream()
-        .filter(
-            key ->
-                MirrorKeys.CHECKPOINTS.contains(key)
-                    || (sinkKeys.contains(key) && ReservedKeys.isSequence(value(key))))
+        .filter(key ->
+            MirrorKeys.CHECKPOINTS.contains(key)
+                || (sinkKeys.contains(key) && ReservedKeys.isSequence(value(key))))
         .toList();
   }
 

@@ -161,10 +161,9 @@ public final class SnapshotMarkerStore {
    */
   boolean isEndedIn(RevisionEvents revision) {
     return revision.events().stream()
-        .anyMatch(
-            event ->
-                event.getType() == Event.EventType.DELETE
-                    && event.getKv().getKey().equals(registrationKey));
+        .anyMatch(event ->
+            event.getType() == Event.EventType.DELETE
+                && event.getKv().getKey().equals(registrationKey));
   }
 
   SnapshotMarker parse(ByteString value) {

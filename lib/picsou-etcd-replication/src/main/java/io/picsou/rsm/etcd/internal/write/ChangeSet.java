@@ -135,14 +135,13 @@ public final class ChangeSet {
   /** Returns a checksum of the puts and deletes, in their order. */
   public int digest() {
     Hasher digest = Hashing.crc32c().newHasher();
-    values.forEach(
-        (key, value) -> {
-          digest.putInt(key.size()).putBytes(key.asReadOnlyByteBuffer());
-          digest.putInt(value == null ? -1 : value.size());
-          if (value != null) {
-            digest.putBytes(value.asReadOnlyByteBuffer());
-          }
-        });
+    values.forEach((key, value) -> {
+      digest.putInt(key.size()).putBytes(key.asReadOnlyByteBuffer());
+      digest.putInt(value == null ? -1 : value.size());
+      if (value != null) {
+        digest.putBytes(value.asReadOnlyByteBuffer());
+      }
+    });
     return digest.hash().asInt();
   }
 

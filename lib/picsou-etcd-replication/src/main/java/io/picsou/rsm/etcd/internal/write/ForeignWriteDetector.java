@@ -262,9 +262,8 @@ final class ForeignWriteDetector implements AutoCloseable {
     watchedRevision = revision.revision();
     List<Event> events = revision.events();
     if (events.stream().noneMatch(each -> each.getKv().getKey().equals(checkpointKey))) {
-      events.forEach(
-          each ->
-              watchedWrites.put(each.getKv().getKey(), each.getType() == Event.EventType.DELETE));
+      events.forEach(each ->
+          watchedWrites.put(each.getKv().getKey(), each.getType() == Event.EventType.DELETE));
     }
   }
 

@@ -28,14 +28,13 @@ class EntryDecoderTest {
       int keys, int bytes, boolean isLeased, String end, boolean expected) {
     List<Page.Item> items =
         IntStream.range(0, keys)
-            .mapToObj(
-                i ->
-                    new Page.Item(
-                        ByteString.copyFromUtf8(Integer.toString(i)),
-                        ByteString.copyFrom(new byte[bytes]),
-                        0,
-                        isLeased ? 7 : 0,
-                        1))
+            .mapToObj(i ->
+                new Page.Item(
+                    ByteString.copyFromUtf8(Integer.toString(i)),
+                    ByteString.copyFrom(new byte[bytes]),
+                    0,
+                    isLeased ? 7 : 0,
+                    1))
             .toList();
     SnapshotChunk chunk =
         new SnapshotChunk(

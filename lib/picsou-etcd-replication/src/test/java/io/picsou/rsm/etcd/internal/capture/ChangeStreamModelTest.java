@@ -143,9 +143,8 @@ class ChangeStreamModelTest {
       assertThat(
               topic.stream()
                   .filter(each -> each.kind() != Change.Kind.READ && each.revision() <= upTo)
-                  .map(
-                      each ->
-                          each.revision() + "." + each.index() + " " + each.key().toStringUtf8())
+                  .map(each ->
+                      each.revision() + "." + each.index() + " " + each.key().toStringUtf8())
                   .toList())
           .as("seed %d", seed)
           .isEqualTo(expected);

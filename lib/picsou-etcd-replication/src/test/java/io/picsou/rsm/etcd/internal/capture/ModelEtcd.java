@@ -79,21 +79,20 @@ final class ModelEtcd implements Connection {
     long revision = revision() + 1;
     NavigableMap<ByteString, KeyValue> state = new TreeMap<>(state(revision()));
     List<Event> written = new ArrayList<>();
-    changes.forEach(
-        (name, value) -> {
-          ByteString key = ByteString.copyFromUtf8(name);
-          KeyValue old = state.remove(key);
-          KeyValue.Builder kv = KeyValue.newBuilder().setKey(key).setModRevision(revision);
-          if (!value.isEmpty()) {
-            kv.setValue(ByteString.copyFromUtf8(value))
-                .setVersion(old == null ? 1 : old.getVersion() + 1)
-                .setCreateRevision(old == null ? revision : old.getCreateRevision());
-            state.put(key, kv.build());
-            written.add(Event.newBuilder().setKv(kv).build());
-          } else if (old != null) {
-            written.add(Event.newBuilder().setType(Event.EventType.DELETE).setKv(kv).build());
-          }
-        });
+    changes.forEach((name, value) -> {
+      ByteString key = ByteString.copyFromUtf8(name);
+      KeyValue old = state.remove(key);
+      KeyValue.Builder kv = KeyValue.newBuilder().setKey(key).setModRevision(revision);
+      if (!value.isEmpty()) {
+        kv.setValue(ByteString.copyFromUtf8(value))
+            .setVersion(old == null ? 1 : old.getVersion() + 1)
+            .setCreateRevision(old == null ? revision : old.getCreateRevision());
+        state.put(key, kv.build());
+        written.add(Event.newBuilder().setKv(kv).build());
+      } else if (old != null) {
+        written.add(Event.newBuilder().setType(Event.EventType.DELETE).setKv(kv).build());
+      }
+    });
     if (!written.isEmpty()) {
       events.add(written);
       states.add(state);

@@ -22,9 +22,8 @@ class LogActivityTest {
     EtcdRevision revision =
         new EtcdRevision(
             Stream.of(keys)
-                .map(
-                    key ->
-                        EtcdRevision.Operation.put(ByteString.copyFromUtf8(key), ByteString.EMPTY))
+                .map(key ->
+                    EtcdRevision.Operation.put(ByteString.copyFromUtf8(key), ByteString.EMPTY))
                 .toList());
     return Frame.of(List.of(new Entry(1, null, revision.encode(), headers)));
   }

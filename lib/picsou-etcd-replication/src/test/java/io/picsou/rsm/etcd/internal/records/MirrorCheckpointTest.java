@@ -71,10 +71,8 @@ class MirrorCheckpointTest {
     Arbitrary<Long> numbers = Arbitraries.longs();
     Arbitrary<LastRevision> revisions =
         Combinators.combine(Arbitraries.longs().greaterOrEqual(1), numbers)
-            .as(
-                (revision, digest) ->
-                    LastRevision.stored(
-                        revision, revision + ":" + HexFormat.of().toHexDigits(digest)));
+            .as((revision, digest) ->
+                LastRevision.stored(revision, revision + ":" + HexFormat.of().toHexDigits(digest)));
     Arbitrary<List<String>> addresses =
         Arbitraries.of("a0:2379", "[::1]:1", "b.example.org:65535")
             .list()

@@ -93,10 +93,9 @@ final class ControlPlane implements AutoCloseable {
         .pollInterval(Duration.ofMillis(500))
         .failFast(() -> !apiServer.isAlive())
         .ignoreExceptionsInstanceOf(IllegalStateException.class)
-        .until(
-            () ->
-                kubectl("get", "--raw", "/readyz").equals("ok")
-                    && !kubectl("get", "namespace", "default").isEmpty());
+        .until(() ->
+            kubectl("get", "--raw", "/readyz").equals("ok")
+                && !kubectl("get", "namespace", "default").isEmpty());
   }
 
   /** Without leader election they outlive a failover, as kubelets and many operators do. */

@@ -85,12 +85,11 @@ class LargeLeasesIT {
     Pair.prepareClients(asUser(range), output::add);
     range.assertRestored(20_000);
     Set<Long> revisions = new HashSet<>();
-    client.read(
-        key -> {
-          if (key.getLease() != 0) {
-            revisions.add(key.getModRevision());
-          }
-        });
+    client.read(key -> {
+      if (key.getLease() != 0) {
+        revisions.add(key.getModRevision());
+      }
+    });
     assertThat(revisions).hasSize(3);
   }
 
@@ -121,14 +120,13 @@ class LargeLeasesIT {
     BumpedRange range = range("app/", KEYS);
     List<String> written = new ArrayList<>();
     Promotion promotion = new Promotion(Set.of(Skip.ORDER));
-    promotion.reportTo(
-        (activity, done, total) -> {
-          if (activity.startsWith("restoring") && written.isEmpty()) {
-            // One of the three leases has its keys by now.
-            written.add(range.leased(client.get(range.leased(0)).getLease() == 0 ? 0 : 1));
-            client.put(written.get(0), "changed");
-          }
-        });
+    promotion.reportTo((activity, done, total) -> {
+      if (activity.startsWith("restoring") && written.isEmpty()) {
+        // One of the three leases has its keys by now.
+        written.add(range.leased(client.get(range.leased(0)).getLease() == 0 ? 0 : 1));
+        client.put(written.get(0), "changed");
+      }
+    });
     assertThatThrownBy(() -> Pair.prepareClients(promotion, asUser(range), output::add))
         .hasMessageContaining("the keys have changed since the fence");
     assertThat(client.get(written.get(0)).getLease()).isZero();
@@ -141,10 +139,8 @@ class LargeLeasesIT {
     client.put("forbidden", "", lease);
     try (KvClient etcd = new KvClient(user, Promotion.TIMEOUT)) {
       assertThat(Promotion.mayCompact(etcd)).isFalse();
-      assertThatThrownBy(
-              () ->
-                  etcd.call(
-                      "attaching", Requests.txn(List.of(EtcdClient.putOp("app/1", "", lease)))))
+      assertThatThrownBy(() ->
+              etcd.call("attaching", Requests.txn(List.of(EtcdClient.putOp("app/1", "", lease)))))
           .hasMessageContaining("permission denied");
     }
   }
@@ -169,12 +165,11 @@ class LargeLeasesIT {
   private boolean finishesWithin(int steps, Standby standby) throws InterruptedException {
     AtomicInteger left = new AtomicInteger(steps);
     Promotion promotion = new Promotion(Set.of());
-    promotion.reportTo(
-        (activity, done, total) -> {
-          if (activity.startsWith("restoring") && left.decrementAndGet() == 0) {
-            throw new CancellationException();
-          }
-        });
+    promotion.reportTo((activity, done, total) -> {
+      if (activity.startsWith("restoring") && left.decrementAndGet() == 0) {
+        throw new CancellationException();
+      }
+    });
     try {
       Pair.prepareClients(promotion, standby, output::add);
       return true;

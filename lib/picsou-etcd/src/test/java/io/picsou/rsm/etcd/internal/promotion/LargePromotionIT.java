@@ -68,10 +68,8 @@ class LargePromotionIT {
         metrics
             .text()
             .lines()
-            .filter(
-                line ->
-                    line.startsWith("grpc_server_started_total")
-                        && line.contains("etcdserverpb.KV"))
+            .filter(line ->
+                line.startsWith("grpc_server_started_total") && line.contains("etcdserverpb.KV"))
             .mapToLong(line -> Long.parseLong(line.substring(line.lastIndexOf(' ') + 1)))
             .sum();
     return new Cost(requests, metrics.gauge("etcd_network_client_grpc_sent_bytes_total"));
@@ -141,13 +139,12 @@ class LargePromotionIT {
     assertThat(process.exitValue()).as(Files.readString(log)).isZero();
     range.assertRestored(480);
     assertThat(IntStream.range(0, 480))
-        .allMatch(
-            i ->
-                client
-                    .get(range.leased(i))
-                    .getValue()
-                    .toStringUtf8()
-                    .equals(BumpedRange.value(i, 100_000)));
+        .allMatch(i ->
+            client
+                .get(range.leased(i))
+                .getValue()
+                .toStringUtf8()
+                .equals(BumpedRange.value(i, 100_000)));
   }
 
   @Test
@@ -193,12 +190,11 @@ class LargePromotionIT {
     range.fence();
     String records = range.standby().leaseKeys().records().toStringUtf8();
     Promotion promotion = new Promotion(Set.of());
-    promotion.reportTo(
-        (activity, done, total) -> {
-          if (activity.startsWith("deleting")) {
-            throw new CancellationException();
-          }
-        });
+    promotion.reportTo((activity, done, total) -> {
+      if (activity.startsWith("deleting")) {
+        throw new CancellationException();
+      }
+    });
     assertThatThrownBy(() -> Pair.prepareClients(promotion, range.standby(), output::add))
         .isInstanceOf(CancellationException.class);
     assertThat(client.count(records)).isEqualTo(50);

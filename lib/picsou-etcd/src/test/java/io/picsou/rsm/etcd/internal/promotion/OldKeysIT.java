@@ -78,11 +78,10 @@ class OldKeysIT {
       assertThat(pair.target.get(FLOOR).getVersion()).isZero();
       await()
           .atMost(Duration.ofMinutes(3))
-          .until(
-              () -> {
-                disturb(pair, lease, random);
-                return isEarly || pair.target.get(FLOOR).getVersion() > 0;
-              });
+          .until(() -> {
+            disturb(pair, lease, random);
+            return isEarly || pair.target.get(FLOOR).getVersion() > 0;
+          });
       if (!isEarly) {
         assertThat(pair.target.get(RECORD).getVersion()).isZero();
         assertThat(keys(pair.target, key -> key.getModRevision() < RevisionGap.BUMP)).isEmpty();

@@ -76,13 +76,12 @@ final class Pair implements AutoCloseable {
     MirrorEnd standby = new MirrorEnd(Map.copyOf(targetSettings), Map.of());
     MirrorSettings settings = new MirrorSettings(end(from), standby, "", "", true);
     FutureTask<Void> run =
-        new FutureTask<>(
-            () -> {
-              try (Mirror mirror = new Mirror(settings, options, stop::get, output::add)) {
-                mirror.run(false);
-              }
-              return null;
-            });
+        new FutureTask<>(() -> {
+          try (Mirror mirror = new Mirror(settings, options, stop::get, output::add)) {
+            mirror.run(false);
+          }
+          return null;
+        });
     new Thread(run, "mirror").start();
     running =
         () -> {

@@ -141,11 +141,10 @@ class PromotionIT {
       pair.source.revoke(large);
       pair.source.revoke(small);
       await()
-          .until(
-              () ->
-                  pair.target.count(pair.records() + "key/")
-                          + pair.target.count(pair.records() + "ttl/")
-                      == 0);
+          .until(() ->
+              pair.target.count(pair.records() + "key/")
+                      + pair.target.count(pair.records() + "ttl/")
+                  == 0);
     }
   }
 
