@@ -30,8 +30,7 @@ install_for_test_all() {
   [ "$(id -u)" -eq 0 ] || sudo -n true 2>/dev/null || die "this user is not root, and has no passwordless sudo"
   if command -v apt-get >/dev/null; then
     local packages=()
-    command -v javac >/dev/null || packages+=(default-jdk-headless)
-    command -v mvn >/dev/null || packages+=(maven)
+    require javac mvn
     command -v git >/dev/null || packages+=(git)
     dpkg -s libpopt0 >/dev/null 2>&1 || packages+=(libpopt0) # logrotate needs it.
     [ -z "$(missing "$PATH" ip tc)" ] || packages+=(iproute2)

@@ -23,12 +23,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { target: check, java: 17 }
-          - { target: test, java: 17 }
-          - { target: test, java: 25 }
-          - { target: test-ci, java: 17 }
-          - { target: test-production, java: 17 }
+        target: [check, test, test-ci, test-production]
     steps:
       - uses: actions/checkout@v5
         with:
@@ -38,14 +33,14 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: ${{ matrix.java }}
+          java-version: "25"
           cache: maven
       - run: make ${{ matrix.target }}
       # The reports also have the time of each test.
       - if: always()
         uses: actions/upload-artifact@v4
         with:
-          name: ${{ matrix.target }}-${{ matrix.java }}-logs
+          name: ${{ matrix.target }}-logs
           path: |
             target/*.log
             **/target/*-reports
@@ -64,7 +59,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: "17"
+          java-version: "25"
           cache: maven
       - run: make dist
       - run: tar -xzf build/dist/picsou-*.tar.gz -C build && build/picsou-*/picsou --version

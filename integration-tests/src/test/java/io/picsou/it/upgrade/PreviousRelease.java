@@ -115,6 +115,8 @@ record PreviousRelease(Path directory) {
     maven.addAll(
         List.of(
             "-DskipTests",
+            // The release's version of this plugin does not run on Maven 3.10.
+            "-Dflatten.skip",
             "--also-make",
             "--projects",
             String.join(",", COMMAND, TESTCONTAINERS, BENCH)));

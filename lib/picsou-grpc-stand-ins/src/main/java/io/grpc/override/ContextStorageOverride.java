@@ -26,6 +26,7 @@ public final class ContextStorageOverride extends Context.Storage {
   }
 
   @Override
+  @SuppressWarnings("ReferenceEquality") // The root context is one instance.
   public void detach(Context toDetach, Context toRestore) {
     CURRENT.set(toRestore == Context.ROOT ? null : toRestore);
   }

@@ -131,6 +131,7 @@ final class OffsetsFile implements AutoCloseable {
     }
   }
 
+  @SuppressWarnings("ReferenceEquality") // It only skips repeated lookups.
   private void confirmed(
       String connector, InFlightRecords.Released released, boolean keepsEarlier) {
     topics.merge(released.topic().name(), released.end(), Math::max);

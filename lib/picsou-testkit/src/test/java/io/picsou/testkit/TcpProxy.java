@@ -27,6 +27,7 @@ import java.util.function.ToIntFunction;
  * are the bytes from a client to its server, and responses are those in the other direction.
  * Thread-safe.
  */
+@SuppressWarnings("ReferenceEquality") // Sockets have only an identity.
 public final class TcpProxy implements AutoCloseable {
   private static final String HOST = "127.0.0.1";
   private static final int CHUNK_BYTES = 16 << 10;

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A worker drops records in a converter or a transform, before they reach a sink task. */
 class DroppedRecordsTest {
-  private enum Sink {
+  enum Sink {
     APPLIER,
     SENDER
   }

@@ -292,7 +292,9 @@ final class CompareArguments {
     for (String name : names) {
       checkArgument(
           Contenders.names().contains(name),
-          "--strategies: there is no " + name + "; there are " + Contenders.names());
+          "--strategies: there is no %s; there are %s",
+          name,
+          Contenders.names());
     }
     checkArgument(
         names.stream().distinct().count() == names.size(), "--strategies: each system only once");

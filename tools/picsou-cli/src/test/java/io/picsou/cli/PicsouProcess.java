@@ -50,7 +50,12 @@ public final class PicsouProcess implements AutoCloseable {
     Path output = Files.createTempFile(directory, "output", ".txt");
     List<String> command = new ArrayList<>(prefix);
     List<String> options = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
-    command.addAll(new Jvm(classPath, options).command(Picsou.class.getName(), arguments));
+    // The launcher sets these too.
+    List<String> all =
+        new ArrayList<>(
+            List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
+    all.addAll(options);
+    command.addAll(new Jvm(classPath, all).command(Picsou.class.getName(), arguments));
     Process process =
         new ProcessBuilder(command)
             .directory(directory.toFile())

@@ -257,6 +257,7 @@ public final class Frame {
   }
 
   /** Returns whether another frame's bytes directly follow this frame's bytes in the same array. */
+  @SuppressWarnings("ReferenceEquality") // The frames must share one array.
   public boolean adjoins(Frame next) {
     return bytes.hasArray()
         && next.bytes.hasArray()

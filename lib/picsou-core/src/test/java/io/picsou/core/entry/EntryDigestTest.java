@@ -39,7 +39,7 @@ class EntryDigestTest {
       order.add(i);
     }
     List<Integer> allButOne = new ArrayList<>(order);
-    allButOne.remove(one);
+    allButOne.remove(/* index */ one);
     Collections.swap(order, one, one + 1);
 
     assertThat(whole.digest())

@@ -34,7 +34,7 @@ class QuantumTest {
         slots.add(new Slot(at, replica));
       }
     }
-    slots.sort(Comparator.comparing(Slot::at).thenComparing(Slot::replica));
+    slots.sort(Comparator.comparing(Slot::at).thenComparingInt(Slot::replica));
 
     for (int stripe = 0; stripe < length; stripe++) {
       assertThat(quantum.owner(stripe))

@@ -215,6 +215,10 @@ class VouchTallyTest {
 
   @Test
   void theClaimsOfOneReplicaAreBounded() {
+    assertKeepsOnlyTheFirstClaims();
+  }
+
+  private void assertKeepsOnlyTheFirstClaims() {
     for (long first = 1; first <= VouchTally.MAX_CLAIMS + 1; first++) {
       vouches(Peer.sender(3), first, first, 1);
     }
@@ -230,7 +234,7 @@ class VouchTallyTest {
       vouches(Peer.sender(3), first, first, 1);
     }
 
-    theClaimsOfOneReplicaAreBounded();
+    assertKeepsOnlyTheFirstClaims();
   }
 
   @Test

@@ -192,7 +192,8 @@ public record CompareOptions(
     for (String setting : settings.keySet()) {
       checkArgument(
           LinkContender.takes(setting) || KafkaContender.takes(setting),
-          "--set: there is no setting " + setting);
+          "--set: there is no setting %s",
+          setting);
     }
     checkArgument(
         clusters.faults() != FaultMode.CRASHED || !systems.contains(KafkaContender.NAME),

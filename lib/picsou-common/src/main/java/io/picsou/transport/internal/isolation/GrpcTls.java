@@ -26,6 +26,7 @@ public final class GrpcTls {
   }
 
   /** Returns whether Netty would get this class from another class loader than its own. */
+  @SuppressWarnings("ReferenceEquality") // Class loaders have only an identity.
   private static boolean isForeign(String name) {
     ClassLoader netty = SslContextBuilder.class.getClassLoader();
     try {

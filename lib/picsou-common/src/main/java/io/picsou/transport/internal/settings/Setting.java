@@ -26,6 +26,7 @@ public final class Setting {
   private ConfigDef.Recommender recommender;
   private Importance importance;
 
+  @SuppressWarnings("ReferenceEquality") // Kafka marks a missing default by this instance.
   private Setting(ConfigDef def, String name, Type type, Object defaultValue, Change change) {
     this.def = def;
     this.name = name;

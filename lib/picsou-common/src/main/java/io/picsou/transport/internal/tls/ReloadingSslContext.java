@@ -30,6 +30,7 @@ public class ReloadingSslContext<T> extends SslContext {
     context();
   }
 
+  @SuppressWarnings("ReferenceEquality") // Reloaded files are a new instance.
   private synchronized SslContext context() {
     T current = files.get();
     if (current != contextSource) {

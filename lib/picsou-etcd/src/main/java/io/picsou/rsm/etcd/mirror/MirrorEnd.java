@@ -48,7 +48,7 @@ public record MirrorEnd(Map<String, String> settings, Map<String, String> names)
 
   private String inWordsOfUser(String message) {
     List<String> longestFirst =
-        names.keySet().stream().sorted(Comparator.comparing(String::length).reversed()).toList();
+        names.keySet().stream().sorted(Comparator.comparingInt(String::length).reversed()).toList();
     String text = message;
     for (String setting : longestFirst) {
       text = text.replace(setting, names.get(setting));

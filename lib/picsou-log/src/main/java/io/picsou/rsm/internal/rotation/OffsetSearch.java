@@ -116,7 +116,7 @@ final class OffsetSearch {
     // A rotator that has deleted the predecessor may have deleted the file too, and a later file
     // may have got its inode.
     if (fields.previous().isComplete() && order.predecessor(unknown.get(0)).isEmpty()) {
-      unknown.remove(0);
+      unknown.remove(/* index */ 0);
     }
     return withInode(unknown);
   }

@@ -36,7 +36,7 @@ class ConnectorDrainTest {
 
   private LinkModel model;
 
-  private enum Fault {
+  enum Fault {
     OLD_PLUGINS,
     NO_METRICS,
     STALLED_SINK,

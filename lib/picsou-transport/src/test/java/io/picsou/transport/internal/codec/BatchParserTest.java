@@ -33,6 +33,7 @@ class BatchParserTest {
           .build();
 
   @Example
+  @SuppressWarnings("ReferenceEquality") // The array must not be copied.
   void eachFrameFillsTheArrayThatTheStreamWroteTo() throws IOException {
     List<Message> sent =
         List.of(

@@ -30,6 +30,7 @@ public final class ConverterWitness {
         : record;
   }
 
+  @SuppressWarnings("ReferenceEquality") // The worker passes the schema on as it is.
   private WitnessRecord.Observer observer(long sequence) {
     Map<String, WitnessSchema> received = new TreeMap<>();
     return new WitnessRecord.Observer() {
