@@ -270,6 +270,40 @@ public final class Pipeline implements AutoCloseable {
   }
 
   /**
+   * Lets the senders declare to their receivers that the logs have ended, or withdraws that. Call
+   * it regularly, and pass true only while the pipeline is {@link #drained}. The log of a failed
+   * source never ends, and that of a receiver ends only with the log of its own senders.
+   *
+   * @return the tasks of links whose copies are not known to be complete, by name, each with the
+   *     reason. Links with a failed task are left out
+   */
+  public Map<String, String> declareEnd(boolean hasEnded) {
+    Map<String, String> unconfirmed = new LinkedHashMap<>();
+    Set<SinkWorker> unfinished = new HashSet<>();
+    for (SourceWorker source : sources) {
+      List<SinkWorker> readers =
+          sinks.stream().filter(sink -> sink.reads(source.ownTopic())).toList();
+      LinkTask receiver = links.get(source.name());
+      String reason = receiver == null ? null : receiver.unconfirmedEnd();
+      if (source.failed() || reason != null) {
+        unfinished.addAll(readers);
+      }
+      if (reason != null && !source.failed() && readers.stream().noneMatch(Worker::failed)) {
+        unconfirmed.put(source.name(), reason);
+      }
+    }
+    for (SinkWorker sink : sinks) {
+      LinkTask sender = links.get(sink.name());
+      if (sender != null) {
+        boolean mayEnd = !sink.failed() && !unfinished.contains(sink);
+        sender.declareEnd(hasEnded && mayEnd);
+        unconfirmed.compute(sink.name(), (name, none) -> mayEnd ? sender.unconfirmedEnd() : null);
+      }
+    }
+    return unconfirmed;
+  }
+
+  /**
    * Stops the pipeline in the order that loses the least work: sources stop polling, sinks commit,
    * offsets are saved and committed to the sources, and then the source tasks stop. Each step waits
    * at most {@code stopTimeout} per task. It is idempotent.

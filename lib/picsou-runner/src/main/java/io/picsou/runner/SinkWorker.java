@@ -126,9 +126,7 @@ final class SinkWorker extends Worker {
   private void step() throws InterruptedException {
     context.takeSeeks().forEach(this::seek);
     boolean moved = putNext();
-    if (task instanceof LinkTask link) {
-      subscriptions.values().forEach(each -> link.logReaches(each.topic().logEnd()));
-    }
+
     if (commitDue()) {
       commit();
     }
@@ -224,6 +222,11 @@ final class SinkWorker extends Worker {
     if (advanced) {
       onConfirmed.run();
     }
+  }
+
+  /** Returns whether the task reads a topic. */
+  boolean reads(String topic) {
+    return subscriptions.keySet().stream().anyMatch(each -> each.topic().equals(topic));
   }
 
   /** Whether the task has confirmed everything that is in its topics. */

@@ -56,7 +56,7 @@ final class Topic {
   private long heldBytes;
   private long next;
   private volatile long end;
-  private volatile long logEnd;
+
   private final AtomicLong scanned = new AtomicLong();
   private volatile boolean closed;
   private volatile boolean full;
@@ -73,7 +73,7 @@ final class Topic {
     this.maxRecords = options.topicRecords();
     this.next = next;
     this.end = next;
-    this.logEnd = isLog() ? next : 0;
+
     this.confirmed = next;
   }
 
@@ -125,9 +125,7 @@ final class Topic {
     long bytes = Batch.bytes(records);
     lock.lockInterruptibly();
     try {
-      if (isLog() && !heartbeats) {
-        logEnd = offsetOf(records.get(records.size() - 1), next) + 1;
-      }
+
       while (!closed && (abandoned() || !hasRoom(records.size(), bytes))) {
         full = true;
         subscriptions.forEach(Subscription::signal);
@@ -165,14 +163,6 @@ final class Topic {
 
   private boolean hasRoom(int records, long bytes) {
     return held.isEmpty() || (heldBytes + bytes <= maxBytes && heldRecords + records <= maxRecords);
-  }
-
-  /**
-   * Returns the last entry that the source has read, even if it still waits for room. Heartbeats do
-   * not count. It is 0 if the source reads no log.
-   */
-  long logEnd() {
-    return logEnd;
   }
 
   /** Returns the index of the positions from which the source can replay records. */

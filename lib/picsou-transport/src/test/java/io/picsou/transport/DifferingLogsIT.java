@@ -144,11 +144,9 @@ class DifferingLogsIT {
 
     awaitDifference(1, "has stopped at entry 700", "sender 1 and sender 2");
     awaitDelivered(LOG.subList(0, 699));
-    awaitWaitReason("entries up to 3000, but delivery stands at 699");
 
     send(open(0), LOG);
     awaitDelivered(LOG);
-    assertThat(receiver.waitReason()).isNull();
     awaitDifference(1, "outvoted");
     assertThat(metrics(2)).containsEntry("DifferingEntry", 0L);
   }

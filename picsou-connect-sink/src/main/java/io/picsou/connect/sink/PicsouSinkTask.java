@@ -79,7 +79,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
   /** Finds the new entries. This is null until the sender is opened. */
   private PartitionCursor head;
 
-  /** The last entry before the position, or 0 if only a record can tell. */
+  /** The last entry before the position, or -1 if only a record can tell. */
   private long knownSequence;
 
   /** The gap after which the sender was opened, until the receivers have passed it too. */
@@ -97,6 +97,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
   private volatile MetricRegistration linkMetrics = MetricRegistration.NONE;
   private volatile Sender sender;
   private volatile boolean stopped;
+  private volatile boolean hasEnded;
 
   /** Called by the worker. */
   public PicsouSinkTask() {
@@ -141,13 +142,20 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
   }
 
   @Override
-  public void logReaches(long last) {
+  public void declareEnd(boolean hasEnded) {
+    this.hasEnded = hasEnded;
     Sender current = sender;
     if (current != null) {
-      // The report asks for acknowledgments, which only receivers of this log may give.
-      current.identifyLog(continuity.fingerprint());
-      current.logReaches(last);
+      current.declareEnd(hasEnded);
     }
+  }
+
+  @Override
+  public String unconfirmedEnd() {
+    Sender current = sender;
+    return current == null
+        ? "the sender does not know where its log ends"
+        : current.unconfirmedEnd();
   }
 
   @Override
@@ -155,7 +163,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
     log = new TopicLog(link.options().batching().batchBytes());
     stall = new StallMonitor(link.link(), stallTimeout);
     head = null;
-    knownSequence = 0;
+    knownSequence = -1;
     passed = null;
     lastSnapshot = 0;
     gapTimer.reset();
@@ -183,6 +191,8 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
         log.startAfter(knownSequence, knownSequence - 1);
         consumer.onEntry(knownSequence, knownSequence - 1);
         begin(knownSequence);
+      } else if (head == null && knownSequence == 0 && hasEnded) {
+        begin(0); // Receivers must learn that the log is empty.
       } else {
         taskMetrics.idle();
         if (lookback.hasBegun()) {

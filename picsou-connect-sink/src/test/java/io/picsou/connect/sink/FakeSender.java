@@ -127,7 +127,12 @@ final class FakeSender implements Sender {
   }
 
   @Override
-  public void logReaches(long last) {}
+  public void declareEnd(boolean hasEnded) {}
+
+  @Override
+  public String unconfirmedEnd() {
+    return null;
+  }
 
   @Override
   public boolean isProgressing() {

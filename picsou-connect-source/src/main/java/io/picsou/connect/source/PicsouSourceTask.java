@@ -141,6 +141,12 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
   }
 
   @Override
+  public String unconfirmedEnd() {
+    Receiver current = receiver;
+    return current == null ? "the receiver is not listening" : current.unconfirmedEnd();
+  }
+
+  @Override
   public boolean isProgressing() {
     Receiver current = receiver;
     return current != null && current.isProgressing();

@@ -48,6 +48,11 @@ final class FakeReceiver implements Receiver {
   }
 
   @Override
+  public String unconfirmedEnd() {
+    return null;
+  }
+
+  @Override
   public boolean isProgressing() {
     return false;
   }

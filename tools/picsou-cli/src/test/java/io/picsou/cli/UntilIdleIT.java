@@ -12,18 +12,22 @@ import io.picsou.runner.PipelineOptions;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** One of three receivers runs with --until-idle, while the sender holds entries back. */
+/** With --until-idle, the exit code 0 means that the copy is complete. */
 @Tag("slow")
 class UntilIdleIT {
   private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -32,13 +36,15 @@ class UntilIdleIT {
 
   @TempDir private Path directory;
   private String senders = "0";
+  private int giveUpSeconds = 10;
+  private int receiverCount = 3;
 
   @Test
   void aReceiverThatStartsBeforeTheOthersDoesNotEndWithAnEmptyCopy() throws IOException {
     Files.writeString(directory.resolve("a.txt"), "order\n".repeat(1_000));
 
     try (Pipeline unused = start(Integer.MAX_VALUE, reader(), sender())) {
-      assertThat(runReceiver(1)).contains("up to 1000, but delivery stands at 0");
+      assertThat(runReceiver(1)).contains("too few senders have declared the end");
     }
   }
 
@@ -52,9 +58,7 @@ class UntilIdleIT {
       await().atMost(TIMEOUT).until(() -> first.activity() > 0 && first.drained());
     }
 
-    try (Pipeline unused = start(Integer.MAX_VALUE, reader(), sender())) {
-      runReceiver(0);
-    }
+    runBoth();
     assertThat(directory.resolve("b.txt")).hasSameBinaryContentAs(directory.resolve("a.txt"));
   }
 
@@ -67,13 +71,14 @@ class UntilIdleIT {
 
     // The other receiver acknowledges nothing, so the first batch keeps the sender's topic full.
     try (Pipeline unused = start(1, reader(), sender(), receiver(0), stalled)) {
-      assertThat(runReceiver(1)).containsPattern("delivery stands at [1-9]");
+      assertThat(runReceiver(1)).contains("too few senders have declared the end");
     }
   }
 
   @Test
   void aSenderWithoutNewEntriesStaysWhileAnEmptyReceiverAwaitsTheOtherSender() throws IOException {
     senders = "0,1";
+    giveUpSeconds = 30;
     Files.writeString(directory.resolve("a.txt"), "order\n".repeat(1_000));
     ConnectorFile sink =
         connector("quorum", FakeConnectors.Sink.class.getName(), Map.of("topics", "b0,b1"));
@@ -92,6 +97,57 @@ class UntilIdleIT {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(ints = {0, 1_000})
+  void bothEndsSucceedWithACompleteCopy(int lines) throws IOException {
+    receiverCount = 1;
+    Files.writeString(directory.resolve("a.txt"), "order\n".repeat(lines));
+
+    Files.createFile(directory.resolve("b.txt"));
+
+    runBoth();
+    runBoth();
+
+    assertThat(directory.resolve("b.txt")).hasSameBinaryContentAs(directory.resolve("a.txt"));
+  }
+
+  @Test
+  void aReceiverFailsIfItsSenderEndsWithoutDeclaringTheEnd() throws IOException {
+    receiverCount = 1;
+    Files.writeString(directory.resolve("a.txt"), "order\n".repeat(1_000));
+    CompletableFuture<String> receiver = CompletableFuture.supplyAsync(() -> runReceiver(1));
+
+    try (Pipeline sender = start(Integer.MAX_VALUE, reader(), sender())) {
+      await().atMost(TIMEOUT).until(() -> sender.activity() > 0 && sender.drained());
+    }
+
+    assertThat(receiver.join()).contains("too few senders have declared the end");
+  }
+
+  @Test
+  void neitherEndSucceedsIfTheCopyIsLongerThanTheLog() throws IOException {
+    receiverCount = 1;
+    Files.writeString(directory.resolve("a.txt"), "order\n".repeat(3_000));
+    runBoth();
+    Files.writeString(directory.resolve("a.txt"), "order\n".repeat(2_000));
+    Files.delete(directory.resolve("a.offsets"));
+
+    try (Pipeline unused =
+        Pipeline.start(
+            List.of(receiver(0), writer()),
+            PipelineOptions.of(directory.resolve("b.offsets")),
+            failure -> {})) {
+      assertThat(run(1, reader(), sender(), "a.offsets"))
+          .contains("continues after its last entry, 2000");
+    }
+  }
+
+  private void runBoth() {
+    CompletableFuture<String> receiver = CompletableFuture.supplyAsync(() -> runReceiver(0));
+    run(0, reader(), sender(), "a.offsets");
+    receiver.join();
+  }
+
   private Pipeline start(long topicBytes, ConnectorFile... connectors) {
     PipelineOptions options =
         new PipelineOptions(
@@ -103,12 +159,12 @@ class UntilIdleIT {
     return Pipeline.start(List.of(connectors), options, failure -> {});
   }
 
-  private String runReceiver(int expectedExitCode) throws IOException {
-    return run(expectedExitCode, receiver(2), writer(), "b.offsets");
+  private String runReceiver(int expectedExitCode) {
+    return run(expectedExitCode, receiver(receiverCount - 1), writer(), "b.offsets");
   }
 
-  private String run(int expectedExitCode, ConnectorFile source, ConnectorFile sink, String offsets)
-      throws IOException {
+  private String run(
+      int expectedExitCode, ConnectorFile source, ConnectorFile sink, String offsets) {
     StringWriter err = new StringWriter();
     int exitCode =
         Picsou.commandLine()
@@ -117,16 +173,20 @@ class UntilIdleIT {
                 "run",
                 file(source),
                 file(sink),
-                "--until-idle=3",
-                "--give-up=10",
+                "--until-idle=1",
+                "--give-up=" + giveUpSeconds,
                 "--offsets=" + directory.resolve(offsets));
     assertThat(exitCode).as("%s", err).isEqualTo(expectedExitCode);
     return err.toString();
   }
 
-  private String file(ConnectorFile connector) throws IOException {
+  private String file(ConnectorFile connector) {
     List<String> lines = connector.settings().entrySet().stream().map(Object::toString).toList();
-    return Files.write(directory.resolve(connector.settings().get("name")), lines).toString();
+    try {
+      return Files.write(directory.resolve(connector.settings().get("name")), lines).toString();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   private ConnectorFile reader() {
@@ -140,7 +200,9 @@ class UntilIdleIT {
   private ConnectorFile writer() {
     String path = directory.resolve("b.txt").toString();
     return connector(
-        "writer", "FileSink", Map.of("topics", "b2", "file.path", path, "file.format", "lines"));
+        "writer",
+        "FileSink",
+        Map.of("topics", "b" + (receiverCount - 1), "file.path", path, "file.format", "lines"));
   }
 
   private ConnectorFile sender() {
@@ -153,7 +215,7 @@ class UntilIdleIT {
 
   private Map<String, String> link(int replica, String topicSetting, String topic) {
     String receivers =
-        IntStream.range(0, ports.size())
+        IntStream.range(0, receiverCount)
             .mapToObj(id -> id + "@127.0.0.1:" + ports.get(id))
             .collect(joining(","));
     return Map.ofEntries(
@@ -162,6 +224,7 @@ class UntilIdleIT {
         Map.entry("picsou.replica.id", Integer.toString(replica)),
         Map.entry("picsou.sending.cluster", "a"),
         Map.entry("picsou.sending.replicas", senders),
+        Map.entry("picsou.sending.r", "0"),
         Map.entry("picsou.receiving.cluster", "b"),
         Map.entry("picsou.receiving.replicas", receivers));
   }

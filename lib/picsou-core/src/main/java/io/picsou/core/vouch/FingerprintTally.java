@@ -47,9 +47,6 @@ public final class FingerprintTally {
   private LogFingerprint copy = LogFingerprint.UNKNOWN;
   private LogFingerprint adopted = LogFingerprint.UNKNOWN;
 
-  /** The longest fingerprint of an admitted sender, which may have disconnected since. */
-  private LogFingerprint longest = LogFingerprint.UNKNOWN;
-
   private Timer timer = Timer.NOT_STARTED;
   private long deadlineNanos;
 
@@ -95,15 +92,6 @@ public final class FingerprintTally {
     return null;
   }
 
-  /**
-   * Returns how many entries the log has at least, as the senders' fingerprints show. That is all
-   * that a receiver learns from a sender that leaves while its messages wait.
-   */
-  public long announcedEntries() {
-    boolean counts = !votes() && longest.length() > 0 && longest.matches(required());
-    return counts ? LogFingerprint.entriesAt(longest.length() - 1) : 0;
-  }
-
   /** Returns the last fingerprint of a replica that was admitted. */
   public LogFingerprint announcedBy(Peer peer) {
     return announced.getOrDefault(peer, LogFingerprint.UNKNOWN);
@@ -132,7 +120,7 @@ public final class FingerprintTally {
     }
     if (peer.side() == Side.SENDING) {
       unidentified.clear(peer.replica());
-      longest = longest.matches(required) ? longest.merge(fingerprint) : fingerprint;
+
       if (timer == Timer.NOT_STARTED && !votes()) {
         startTimer(nowNanos);
       }

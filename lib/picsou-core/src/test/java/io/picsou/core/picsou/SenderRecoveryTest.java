@@ -81,21 +81,6 @@ class SenderRecoveryTest {
   }
 
   @Test
-  void aReceiverThatConnectsLearnsOfEntriesThatAreNotOfferedYet() {
-    start(Fixtures.link(1, 3), LinkOptions.defaults());
-    sender.onLogEnd(500, nowNanos);
-    for (int receiver = 0; receiver < 3; receiver++) {
-      assertThat(sender.poll().message()).isInstanceOf(Message.Probe.class);
-    }
-    sender.greeted(Peer.receiver(2), false);
-
-    assertThat(sender.poll())
-        .satisfies(each -> assertThat(each.peer()).isEqualTo(Peer.receiver(2)))
-        .extracting(each -> ((Message.Probe) each.message()).offered())
-        .isEqualTo(500L);
-  }
-
-  @Test
   void aLostPieceTakesAnotherPathOnlyAfterEnoughComplaints() {
     Cluster receiving = Fixtures.cluster("B", 4, new Thresholds(1, 1));
     start(new Link("link", Fixtures.cluster("A", 1), receiving), LinkOptions.defaults());

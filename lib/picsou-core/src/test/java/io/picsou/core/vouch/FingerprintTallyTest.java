@@ -97,20 +97,6 @@ class FingerprintTallyTest {
   }
 
   @Test
-  void aSenderThatLeavesWhileItWaitsHasShownThatTheLogHasEntries() {
-    FingerprintTally tally = tally(Thresholds.crash(3));
-    tally.admit(Peer.sender(0), OTHER, 0);
-    tally.onDisconnected(0, 0);
-    assertThat(tally.announcedEntries()).isEqualTo(1_024);
-
-    LogFingerprint shorter = LogFingerprintTest.of(300, 0);
-    tally.admit(Peer.receiver(1), shorter, 0);
-    assertThat(tally.announcedEntries()).as("of another log").isZero();
-    tally.admit(Peer.sender(1), shorter, 0);
-    assertThat(tally.announcedEntries()).isEqualTo(256);
-  }
-
-  @Test
   void aPeerThatHasDecidedSparesTheWait() {
     FingerprintTally tally = tally(Thresholds.crash(3));
 

@@ -78,16 +78,7 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
   /** Null unless this is a sender of the PICSOU strategy. */
   private final PathMonitor paths;
 
-  /** Only a receiver of the PICSOU strategy fills this. */
-  private final ReportedEntries reportedEntries;
-
-  /** Null unless this is a sender of the PICSOU strategy. */
-  private final AdmissionWait admissionWait;
-
   private final SlowTransfer slowTransfer = new SlowTransfer(System.nanoTime());
-
-  /** After this time, the keep-alive closes the connection of a silent peer. */
-  private final long silenceTimeoutNanos;
 
   private final Set<String> reported = new HashSet<>();
   private Application application;
@@ -100,13 +91,6 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     this.core = core;
     this.limiter = limiter(identity);
     this.paths = core instanceof MultipathSender sender ? pathMonitor(identity, sender) : null;
-    this.admissionWait =
-        core instanceof MultipathSender sender
-            ? new AdmissionWait(identity, sender.quacked())
-            : null;
-    this.reportedEntries = new ReportedEntries(identity.link().sending());
-    ConnectionOptions connection = identity.options().connection();
-    this.silenceTimeoutNanos = connection.keepAlive().plus(connection.keepAliveTimeout()).toNanos();
     this.vouches = identity.vouches();
     for (int id = 0; !vouches && id < identity.link().sending().size(); id++) {
       core.greeted(Peer.sender(id), false);
@@ -260,18 +244,10 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
 
   @Override
   public void handle(Envelope envelope, long nowNanos) {
-    if (envelope.peer().side() == Side.SENDING && core instanceof PicsouReceiver) {
-      if (envelope.message() instanceof Message.Probe probe) {
-        reportedEntries.onProbe(envelope.peer().replica(), probe.offered());
-      } else if (envelope.message() instanceof Message.Data data) {
-        reportedEntries.onData(envelope.peer().replica(), data.quacked());
-      }
-    } else if (envelope.message() instanceof Message.Acknowledge report
-        && core instanceof MultipathSender) {
-      admissionWait.onAck(envelope.peer().replica(), report.ack().held());
-      if (report.activeSenders().length > 0) {
-        slowTransfer.onArriving(report.ack().highest(), nowNanos);
-      }
+    if (envelope.message() instanceof Message.Acknowledge report
+        && core instanceof MultipathSender
+        && report.activeSenders().length > 0) {
+      slowTransfer.onArriving(report.ack().highest(), nowNanos);
     }
     core.handle(envelope, nowNanos);
     transmit();
@@ -288,19 +264,13 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
 
   @Override
   public void greeted(Peer peer, boolean vouches) {
-    if (admissionWait != null) {
-      admissionWait.onConnected(peer.replica(), System.nanoTime());
-    }
     core.greeted(peer, vouches && this.vouches);
   }
 
   @Override
   public void disconnected(Peer peer, long nowNanos) {
-    if (peer.side() == Side.SENDING && core instanceof PicsouReceiver receiver) {
-      reportedEntries.onDisconnected(peer.replica(), receiver.known());
-    }
     if (core instanceof MultipathSender sender) {
-      admissionWait.onDisconnected(peer.replica());
+
       sender.onDisconnected(peer.replica(), nowNanos);
       transmit();
     }
@@ -350,22 +320,8 @@ final class EndpointLoop implements Driver.Work, PeerNetwork.Listener {
     return network;
   }
 
-  ReportedEntries reportedEntries() {
-    return reportedEntries;
-  }
-
   boolean hasSlowTransfer() {
     return slowTransfer.isActive(System.nanoTime());
-  }
-
-  boolean awaitsAdmission() {
-    return admissionWait != null && admissionWait.isActive(System.nanoTime());
-  }
-
-  /** Returns whether a sender has stopped within a batch, and its connection may still time out. */
-  boolean awaitsSilentSender() {
-    return network.hasPartialBatchFromSender()
-        && slowTransfer.silentNanos(System.nanoTime()) < silenceTimeoutNanos;
   }
 
   Driver driver() {

@@ -2,7 +2,6 @@ package io.picsou.transport.endpoint;
 
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Frame;
-import io.picsou.core.picsou.PicsouReceiver;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.ReceiverCounters;
 import io.picsou.core.protocol.ReceiverProtocol;
@@ -177,33 +176,25 @@ public class ReceiverEndpoint implements AutoCloseable {
     return loop.network().hasMetSender();
   }
 
-  /**
-   * Returns why {@link #poll} may return nothing although the senders have further entries, or null
-   * if none are known.
-   */
+  /** Returns why the receiver holds back entries that have arrived, or null if it does not. */
   public String waitReason() {
-    if (loop.network().admission().sendersHeld() > 0) {
-      return "the receiver waits until a majority of the senders has identified the log";
-    }
-    if (loop.network().hasPartialBatchFromSender()) {
-      return "a batch of a sender has arrived only in part";
-    }
-    long announced =
-        core instanceof PicsouReceiver ? loop.network().admission().announcedEntries() : 0;
-    long last = Math.max(announced, loop.reportedEntries().last());
-    return last > delivered
-        ? "the senders have entries up to %d, but delivery stands at %d".formatted(last, delivered)
+    return loop.network().admission().sendersHeld() > 0
+        ? "the receiver waits until a majority of the senders has identified the log"
         : null;
   }
 
   /**
-   * Returns whether the link makes progress that {@link #poll} does not show yet: a batch is
-   * arriving slowly, or a wait for fingerprints or for the rest of a batch will end by itself.
+   * Returns null if senders with a stake of r + 1 have {@link SenderEndpoint#declareEnd declared
+   * the end} of the log, and all entries up to there are durable. Otherwise, it returns what is
+   * missing.
    */
+  public String unconfirmedEnd() {
+    return loop.network().declaredEnds().incomplete();
+  }
+
+  /** Returns whether a batch is arriving slowly, which {@link #poll} does not show yet. */
   public boolean isProgressing() {
-    return loop.hasSlowTransfer()
-        || loop.awaitsSilentSender()
-        || loop.network().admission().isWaitTimed();
+    return loop.hasSlowTransfer();
   }
 
   /** Returns the exception that stopped the endpoint, or null while it is healthy. */
@@ -286,6 +277,7 @@ public class ReceiverEndpoint implements AutoCloseable {
         durableInCore = reached;
         core.durable(reached, nowNanos);
       }
+      loop.network().declaredEnds().update(durableInCore, loop.network().admission().required());
       Dispute dispute = loop.dispute();
       if (dispute != null && dispute.isReplacement()) {
         return false;

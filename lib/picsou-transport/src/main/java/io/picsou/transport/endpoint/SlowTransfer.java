@@ -22,11 +22,9 @@ final class SlowTransfer {
   private long beganAtNanos;
   private long reportedAtNanos;
   private volatile long activeUntilNanos;
-  private volatile long silentSinceNanos;
 
   SlowTransfer(long nowNanos) {
     activeUntilNanos = nowNanos;
-    silentSinceNanos = nowNanos;
   }
 
   /** Records that data is arriving at a receiver, and the highest entry that it has. */
@@ -39,17 +37,9 @@ final class SlowTransfer {
       beganAtNanos = nowNanos;
     }
     reportedAtNanos = nowNanos;
-    if (nowNanos - highestAtNanos < MAX_NANOS) {
-      silentSinceNanos = nowNanos;
-      if (nowNanos - beganAtNanos >= MIN_NANOS) {
-        activeUntilNanos = nowNanos + GAP_NANOS;
-      }
+    if (nowNanos - highestAtNanos < MAX_NANOS && nowNanos - beganAtNanos >= MIN_NANOS) {
+      activeUntilNanos = nowNanos + GAP_NANOS;
     }
-  }
-
-  /** Returns for how long no data has arrived. Any thread may call this. */
-  long silentNanos(long nowNanos) {
-    return nowNanos - silentSinceNanos;
   }
 
   /** Any thread may call this. */

@@ -46,14 +46,5 @@ class SlowTransferTest {
     report(100, SlowTransfer.MAX_NANOS + SlowTransfer.GAP_NANOS);
 
     assertThat(transfer.isActive(nowNanos)).isFalse();
-    assertThat(transfer.silentNanos(nowNanos)).isGreaterThan(SlowTransfer.GAP_NANOS);
-  }
-
-  @Test
-  void theSilenceAfterAShortTransferCountsFromItsLastBytes() {
-    nowNanos += SlowTransfer.MAX_NANOS;
-    report(100, SlowTransfer.GAP_NANOS);
-
-    assertThat(transfer.silentNanos(nowNanos)).isEqualTo(STEP_NANOS);
   }
 }

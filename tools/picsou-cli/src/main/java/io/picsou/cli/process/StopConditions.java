@@ -5,6 +5,9 @@ import io.picsou.runner.Pipeline;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 import picocli.CommandLine.Option;
 
 /** The options that make a long-running command stop by itself. Not thread-safe. */
@@ -17,7 +20,7 @@ public final class StopConditions {
       paramLabel = "SECONDS",
       description =
           "Stop when every source has reached its log, all records are acknowledged, and no"
-              + " new record has arrived for this long. Failed connectors are ignored.")
+              + " new record has arrived for this long. Senders then declare the end of the log, and wait until the connected receivers confirm it. A receiver waits for that declaration. Failed connectors are ignored.")
   private Double idleSeconds;
 
   @Option(
@@ -26,7 +29,7 @@ public final class StopConditions {
       defaultValue = "60",
       description =
           "With --until-idle: fail if there is no progress for this long while a source"
-              + " cannot reach its log or records are unacknowledged. Default:"
+              + " cannot reach its log, records are unacknowledged, or the end of a log is unconfirmed. Default:"
               + " ${DEFAULT-VALUE}")
   private double giveUpSeconds;
 
@@ -52,6 +55,12 @@ public final class StopConditions {
 
   /** For how long work has been left since the last progress. An idle time does not count. */
   private long stuckNanos;
+
+  /** What the links lacked to end at the last check. It is empty before the idle time. */
+  private Map<String, String> unconfirmed = Map.of();
+
+  /** For how long that has not changed. */
+  private long unconfirmedNanos;
 
   /** Whether unfinished work has made no progress for the time of {@code --give-up}. */
   private boolean stuck;
@@ -89,8 +98,10 @@ public final class StopConditions {
       lastProgress = null; // Any activity differs from that, and so counts as progress.
     }
     boolean failed = untilFailure && !pipeline.failures().isEmpty();
-    boolean met = met(pipeline.activity(), pipeline.drained()) || failed;
-    if (stuck) {
+    boolean met =
+        met(pipeline.activity(), pipeline.drained(), pipeline::declareEnd, System.nanoTime())
+            || failed;
+    if (stuck && unconfirmed.isEmpty()) {
       stuckReason = describeUnfinished(pipeline);
     }
     return met;
@@ -103,10 +114,15 @@ public final class StopConditions {
    * @param drained whether everything that was read is acknowledged
    */
   public boolean met(Object progress, boolean drained) {
-    return met(progress, drained, System.nanoTime());
+    return met(progress, drained, isIdle -> Map.of(), System.nanoTime());
   }
 
-  boolean met(Object progress, boolean drained, long now) {
+  /** The function is {@link Pipeline#declareEnd}. */
+  boolean met(
+      Object progress,
+      boolean drained,
+      Function<Boolean, Map<String, String>> declareEnd,
+      long now) {
     // A suspended process has not seen its log, so a single long interval hardly counts.
     long observedNanos = Math.min(now - checkedAtNanos, 2 * intervalNanos);
     intervalNanos = now - checkedAtNanos;
@@ -121,13 +137,24 @@ public final class StopConditions {
       idleNanos = 0;
       stuckNanos += observedNanos;
     }
+    boolean isIdle = drained && limitReached(idleSeconds, idleNanos);
+    Map<String, String> ends = declareEnd.apply(isIdle);
+    unconfirmedNanos = isIdle && ends.equals(unconfirmed) ? unconfirmedNanos + observedNanos : 0;
+    unconfirmed = isIdle ? ends : Map.of();
     if (!drained) {
       stuck = idleSeconds != null && limitReached(giveUpSeconds, stuckNanos);
+    } else if (!unconfirmed.isEmpty() && limitReached(giveUpSeconds, unconfirmedNanos)) {
+      stuck = true;
+      stuckReason =
+          unconfirmed.entrySet().stream()
+              .map(each ->
+                  each.getKey() + " cannot confirm a complete copy, because " + each.getValue())
+              .collect(Collectors.joining("; "));
     }
     return stuck
         || endOfInput
         || limitReached(seconds, now - startNanos)
-        || limitReached(idleSeconds, idleNanos);
+        || (isIdle && unconfirmed.isEmpty());
   }
 
   /** Returns the error message if {@code --give-up} has ended the command, and null otherwise. */

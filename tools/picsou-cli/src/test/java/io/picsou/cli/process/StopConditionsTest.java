@@ -2,6 +2,7 @@ package io.picsou.cli.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
@@ -14,8 +15,14 @@ class StopConditionsTest {
       CommandLine.populateCommand(new StopConditions(), "--until-idle", "120", "--give-up", "60");
   private final long startNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(1);
 
+  private Map<String, String> unconfirmed = Map.of();
+
   private boolean metAt(int second, boolean drained) {
-    return conditions.met("no progress", drained, startNanos + TimeUnit.SECONDS.toNanos(second));
+    return conditions.met(
+        "no progress",
+        drained,
+        isIdle -> unconfirmed,
+        startNanos + TimeUnit.SECONDS.toNanos(second));
   }
 
   /** Checks every second in the closed range, and expects that the command continues. */
@@ -65,5 +72,25 @@ class StopConditionsTest {
     continuesDuring(51, 69, false);
 
     assertThat(metAt(70, false)).isTrue();
+  }
+
+  @Test
+  void givesUpOnAnUnconfirmedEndOnlyAfterTheIdleTime() {
+    unconfirmed = Map.of("receiver", "no sender has declared it");
+    continuesDuring(0, 179, true);
+    assertThat(metAt(180, true)).isTrue();
+    assertThat(conditions.stuck())
+        .contains("receiver cannot confirm a complete copy, because no sender has declared it");
+  }
+
+  @Test
+  void waitsForAReceiverThatCatchesUp() {
+    for (int second = 0; second < 500; second++) {
+      unconfirmed = Map.of("sender", "receiver 2 has the entries up to " + second / 50);
+      assertThat(metAt(second, true)).isFalse();
+    }
+    unconfirmed = Map.of();
+    assertThat(metAt(500, true)).isTrue();
+    assertThat(conditions.stuck()).isNull();
   }
 }

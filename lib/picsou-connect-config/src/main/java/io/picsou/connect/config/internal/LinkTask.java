@@ -10,8 +10,17 @@ public interface LinkTask {
    */
   boolean isProgressing();
 
-  /** Tells a sender that its log reaches at least this entry, which may not be in its topic yet. */
-  default void logReaches(long last) {}
+  /**
+   * Lets a sender declare that its log ends with the confirmed records, or withdraw that. Call it
+   * regularly, from any thread.
+   */
+  default void declareEnd(boolean hasEnded) {}
+
+  /**
+   * Returns why the copies are not known to be complete, or null if they are. A sender knows that
+   * of the connected receivers, and a receiver of its own copy. Any thread may call this.
+   */
+  String unconfirmedEnd();
 
   /**
    * Gives a sender the fingerprint of its log before the first {@code put}, because an idle topic

@@ -16,12 +16,6 @@ public interface MultipathSender extends SenderProtocol {
    */
   void onStripeVersion(int receiver, int version, long nowNanos);
 
-  /**
-   * Reports that the log reaches at least this entry, although it may not have been offered yet.
-   * Probes pass that on, so that receivers do not take a wait for an idle log.
-   */
-  void onLogEnd(long last, long nowNanos);
-
   /** Returns a snapshot of what this sender knows about its paths and the other senders. */
   SenderStatus status(long nowNanos);
 

@@ -92,6 +92,7 @@ public record EndpointIdentity(Link link, Peer self, EndpointOptions options, lo
         .setVouches(vouches())
         .setZstd(offersCompression())
         .setCompact(offersCompression())
+        .setConfirmsEnd(self.side() == Side.RECEIVING)
         .build();
   }
 

@@ -100,6 +100,13 @@ public final class PeerNetwork {
   private final ProofVerifier proofs;
   private final LinkCompression compression;
   private final SenderAdmission admission;
+
+  /** Only a sender uses this. */
+  private final EndDeclaration ownEnd = new EndDeclaration(remotes.values());
+
+  /** Only a receiver uses this. */
+  private final DeclaredEnds declaredEnds;
+
   private ConnectionAcceptor acceptor;
 
   /**
@@ -137,6 +144,11 @@ public final class PeerNetwork {
     this.proofs = proofs(identity);
     this.compression = new LinkCompression(identity, nowNanos);
     this.admission = new SenderAdmission(identity, remotes);
+    this.declaredEnds =
+        new DeclaredEnds(
+            identity.link().sending(),
+            identity.options().strategy() == Strategy.OST,
+            this::answerEnd);
     this.driver = driver;
     this.listener = listener;
     OutboxPool pool = new OutboxPool(identity.options().link().sendWindowBytes());
@@ -230,6 +242,11 @@ public final class PeerNetwork {
     }
     remote.connected(session, hello);
     connections++;
+    if (identity.self().side() == Side.SENDING) {
+      ownEnd.onConnected(remote);
+    } else if (remote.peer().side() == Side.SENDING) {
+      declaredEnds.onConnected(remote.peer().replica());
+    }
     listener.greeted(HandshakeValidator.peer(hello), hello.getVouches());
     propagateStripeVersion(remote, nowNanos);
   }
@@ -249,6 +266,14 @@ public final class PeerNetwork {
   Wire.Batch helloReply() {
     Wire.Hello.Builder hello = identity.hello().toBuilder().setStripeVersion(stripeVersion);
     return admission.withFingerprint(Wire.Batch.newBuilder().setHello(hello).build());
+  }
+
+  public EndDeclaration ownEnd() {
+    return ownEnd;
+  }
+
+  public DeclaredEnds declaredEnds() {
+    return declaredEnds;
   }
 
   public SenderAdmission admission() {
@@ -362,8 +387,28 @@ public final class PeerNetwork {
         compression.count(batch.bytes(), batch.wireBytes());
       }
       handle(remote.peer(), batch.content(), nowNanos);
+      if (batch.logEnd() != null) {
+        onLogEnd(remote.peer(), batch.logEnd());
+      }
     }
     from.handled(batch);
+  }
+
+  private void onLogEnd(Peer peer, Wire.LogEnd end) {
+    if (identity.self().side() == Side.SENDING) {
+      ownEnd.onAnswer(peer, end);
+    } else if (peer.side() == Side.SENDING) {
+      declaredEnds.onDeclaration(peer.replica(), end, admission.announcedBy(peer));
+    }
+  }
+
+  private boolean answerEnd(int sender, Wire.LogEnd answer) {
+    RemotePeer remote = remotes.get(Peer.sender(sender));
+    boolean isReady = remote.session() != null && remote.session().ready();
+    if (isReady) {
+      remote.send(answer);
+    }
+    return isReady;
   }
 
   private void handle(Peer peer, BatchCodec.Decoded content, long nowNanos) {
@@ -510,6 +555,7 @@ public final class PeerNetwork {
     do {
       busy.removeIf(remote -> !flush(remote, nowNanos));
     } while (processDeferred(nowNanos));
+    ownEnd.update(inGracePeriod);
   }
 
   /** Returns whether the peer is still busy. */
@@ -590,14 +636,6 @@ public final class PeerNetwork {
   public boolean hasMetSender() {
     return remotes.values().stream()
         .anyMatch(remote -> remote.peer().side() == Side.SENDING && remote.wasEverConnected());
-  }
-
-  /** Returns whether a sender's batch has arrived only in part. Any thread may call this. */
-  public boolean hasPartialBatchFromSender() {
-    return remotes.values().stream()
-        .filter(remote -> remote.peer().side() == Side.SENDING)
-        .map(RemotePeer::session)
-        .anyMatch(session -> session != null && session.hasUnreadBatch());
   }
 
   /** Returns all peers. Any thread may call this and read their metrics. */

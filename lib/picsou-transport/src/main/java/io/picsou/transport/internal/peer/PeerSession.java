@@ -48,6 +48,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
    *
    * @param stripeVersion the stripe version that it announces, or 0
    * @param fingerprint the fingerprint that it announces
+   * @param logEnd the end of a log that it declares or answers, or null
    * @param bytes its size after decompression, which counts against the inbound budget
    * @param wireBytes its size on the wire
    * @param readAhead whether the next batch has already been requested
@@ -57,6 +58,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
       boolean ping,
       int stripeVersion,
       LogFingerprint fingerprint,
+      Wire.LogEnd logEnd,
       int bytes,
       int wireBytes,
       boolean readAhead) {
@@ -186,7 +188,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
     if (!closed) {
       BatchCodec.Decoded corrupt = BatchCodec.Decoded.corrupt(problem);
       owner.received(
-          this, new Inbound(corrupt, false, 0, LogFingerprint.UNKNOWN, 0, 0, true), nowNanos);
+          this, new Inbound(corrupt, false, 0, LogFingerprint.UNKNOWN, null, 0, 0, true), nowNanos);
       abort(Status.DATA_LOSS.withDescription(problem), nowNanos);
     }
   }
@@ -208,6 +210,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
             batch.getPing(),
             batch.getStripeVersion(),
             FingerprintField.read(batch),
+            batch.hasLogEnd() ? batch.getLogEnd() : null,
             bytes,
             wireBytes,
             readAhead);

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SenderAdmission {
   /** For how many connect timeouts a minority of senders waits for the others' fingerprints. */
-  public static final int MAJORITY_TIMEOUTS = 3;
+  private static final int MAJORITY_TIMEOUTS = 3;
 
   /** A shorter wait is normal, because senders never read their logs at the same moment. */
   private static final long WARN_AFTER_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -51,9 +51,8 @@ public final class SenderAdmission {
   private LogFingerprint enforced = LogFingerprint.UNKNOWN;
 
   private volatile String copyDifference;
-  private volatile long announcedEntries;
+
   private volatile int sendersHeld;
-  private volatile boolean isWaitTimed;
 
   /** When the current wait is logged, or {@link Long#MAX_VALUE} if there is nothing to log. */
   private long warnAtNanos = Long.MAX_VALUE;
@@ -200,13 +199,10 @@ public final class SenderAdmission {
           TimeUnit.NANOSECONDS.toMillis(timeoutNanos));
     }
     sendersHeld = held.size();
-    announcedEntries = tally.announcedEntries();
-    isWaitTimed = !held.isEmpty() && tally.deadlineNanos() != Long.MAX_VALUE;
   }
 
-  /** See {@link FingerprintTally#announcedEntries}. Any thread may call this. */
-  public long announcedEntries() {
-    return announcedEntries;
+  LogFingerprint announcedBy(Peer peer) {
+    return tally.announcedBy(peer);
   }
 
   /** Returns the number of senders whose batches are held. Any thread may call this. */
@@ -214,9 +210,9 @@ public final class SenderAdmission {
     return sendersHeld;
   }
 
-  /** Returns whether batches are held, and the timeout still runs. Any thread may call this. */
-  public boolean isWaitTimed() {
-    return isWaitTimed;
+  /** Returns the fingerprint that senders must match. */
+  public LogFingerprint required() {
+    return tally.required();
   }
 
   /** Returns the nanoseconds until {@link #run} is due, or {@link Long#MAX_VALUE}. */

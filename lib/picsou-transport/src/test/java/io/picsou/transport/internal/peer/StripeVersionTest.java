@@ -63,7 +63,7 @@ class StripeVersionTest implements PeerNetwork.Listener {
     BatchCodec.Decoded empty = BatchCodec.decode(Wire.Batch.getDefaultInstance());
     for (int version : new int[] {STRIPE_VERSION + 1, ABSENT, -1, 1}) {
       PeerSession.Inbound batch =
-          new PeerSession.Inbound(empty, false, version, LogFingerprint.UNKNOWN, 0, 0, true);
+          new PeerSession.Inbound(empty, false, version, LogFingerprint.UNKNOWN, null, 0, 0, true);
       sender.received(sender.remote(receiver).session(), batch, 0);
     }
     disconnect(sender, receiver);

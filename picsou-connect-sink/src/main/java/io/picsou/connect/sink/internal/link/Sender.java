@@ -27,7 +27,9 @@ public interface Sender extends AutoCloseable {
   /** Announces the fingerprint of the entries that are offered next. */
   void identifyLog(LogFingerprint fingerprint);
 
-  void logReaches(long last);
+  void declareEnd(boolean hasEnded);
+
+  String unconfirmedEnd();
 
   long taken();
 
@@ -90,8 +92,13 @@ public interface Sender extends AutoCloseable {
       }
 
       @Override
-      public void logReaches(long last) {
-        endpoint.logReaches(last);
+      public void declareEnd(boolean hasEnded) {
+        endpoint.declareEnd(hasEnded);
+      }
+
+      @Override
+      public String unconfirmedEnd() {
+        return endpoint.unconfirmedEnd();
       }
 
       @Override

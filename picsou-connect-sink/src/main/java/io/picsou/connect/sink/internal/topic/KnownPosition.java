@@ -18,12 +18,9 @@ public record KnownPosition(String rsm, long sequence) {
     return position.metadata().startsWith(PREFIX);
   }
 
-  /**
-   * Reads a position that {@code preCommit} has got. Returns nothing in a worker, or before any
-   * entry.
-   */
+  /** Reads a position that {@code preCommit} has got. Returns nothing in a worker. */
   public static Optional<KnownPosition> of(OffsetAndMetadata position) {
-    return position.offset() > 0 && isIn(position)
+    return isIn(position)
         ? Optional.of(
             new KnownPosition(position.metadata().substring(PREFIX.length()), position.offset()))
         : Optional.empty();

@@ -29,6 +29,8 @@ public interface Receiver extends AutoCloseable {
 
   boolean isProgressing();
 
+  String unconfirmedEnd();
+
   /** Returns the fingerprint of the log that all entries polled so far belong to. */
   default LogFingerprint fingerprint() {
     return LogFingerprint.UNKNOWN;
@@ -74,6 +76,11 @@ public interface Receiver extends AutoCloseable {
       @Override
       public String waitReason() {
         return endpoint.waitReason();
+      }
+
+      @Override
+      public String unconfirmedEnd() {
+        return endpoint.unconfirmedEnd();
       }
 
       @Override
