@@ -204,6 +204,12 @@ class ReplicationFaultsIT {
     if (settings.get("connector.class").endsWith("PicsouSourceConnector")) {
       settings.put("picsou.listen", "0.0.0.0:740" + settings.get("picsou.replica.id"));
     }
+    if (settings.containsKey("picsou.link.id")) {
+      settings.put("picsou.security.protocol", "PLAINTEXT");
+    }
+    if (settings.get("connector.class").endsWith("FileSinkConnector")) {
+      settings.put("file.permissions", "644");
+    }
     return settings;
   }
 

@@ -100,10 +100,18 @@ class FileLinkIT {
   }
 
   /**
-   * Returns a shipped file, with the addresses that the quick start prescribes for several hosts.
+   * Returns a shipped file, with the addresses and the secret that the quick start prescribes for
+   * several hosts. The test reads the copies as another user.
    */
   private static String definition(String file) throws IOException {
     return Files.readString(TestFiles.examples().resolve("quick-start/file/" + file + ".json"))
+        .replace(
+            "\"picsou.link.id\"", "\"picsou.secret\": \"${env:PICSOU_SECRET}\", \"picsou.link.id\"")
+        .replace(
+            "\"file.format\"",
+            file.equals("4-writer")
+                ? "\"file.permissions\": \"644\", \"file.format\""
+                : "\"file.format\"")
         .replace("listen\": \"127.0.0.1", "listen\": \"0.0.0.0")
         .replace("127.0.0.1:7100-7109", "worker-0:7100-7109,worker-1:7100-7109");
   }

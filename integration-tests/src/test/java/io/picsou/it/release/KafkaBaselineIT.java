@@ -13,6 +13,8 @@ import io.picsou.rsm.file.LogReport;
 import io.picsou.rsm.generator.GeneratorReader;
 import io.picsou.testcontainers.ConnectContainer;
 import io.picsou.testcontainers.PicsouContainer;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,7 +56,7 @@ class KafkaBaselineIT {
     Path archive = TestFiles.only(fixture.buildRelease(), "picsou-*.tar.gz");
     for (int i = 0; i < REPLICAS; i++) {
       producers.add(shim(archive, "produce", i, SOURCE, "source=file", "replica=" + i));
-      consumers.add(shim(archive, "consume", i, target(i), "target=file"));
+      consumers.add(shim(archive, "consume", i, target(i), "target=file", "file.permissions=644"));
     }
   }
 
@@ -65,7 +67,7 @@ class KafkaBaselineIT {
   }
 
   @Test
-  void everyConsumerGetsTheLogDespiteAKilledBrokerAndRestartedShims() {
+  void everyConsumerGetsTheLogDespiteAKilledBrokerAndRestartedShims() throws IOException {
     appendHalfOfTheLog(1);
     Startables.deepStart(brokers).join();
     Startables.deepStart(Stream.concat(producers.stream(), consumers.stream())).join();
@@ -86,6 +88,18 @@ class KafkaBaselineIT {
     for (int i = 0; i < REPLICAS; i++) {
       assertThat(LogFiles.verify(file(target(i)))).as("log of consumer %d", i).isEqualTo(expected);
     }
+
+    assertStopsCleanly(producers.get(0));
+    Files.delete(file(SOURCE));
+    try (FileLogAppender log = FileLogAppender.open(file("other.log"))) {
+      for (long sequence = 1; sequence <= ENTRIES; sequence++) {
+        log.append(Frame.of(List.of(Entry.of(sequence, new byte[1]))));
+      }
+    }
+    Files.move(file("other.log"), file(SOURCE));
+    producers.get(0).restart();
+    await().atMost(TIMEOUT).until(() -> !producers.get(0).isRunning());
+    assertThat(producers.get(0).getLogs()).contains("differs from the one in topic");
   }
 
   private GenericContainer<?> broker(int id) {

@@ -3,6 +3,7 @@ package io.picsou.baseline.kafka;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.common.TopicPartition;
@@ -14,19 +15,19 @@ final class PartitionEnd {
   private PartitionEnd() {}
 
   /**
-   * Returns the sequence number of the partition's last record, or 0 if it never had any. A batch
-   * of a killed producer may still be in flight. The next producer then publishes those entries
-   * again, and the consumers drop the duplicates.
+   * Returns the encoded entry of the partition's last record, if it has ever had one. A batch of a
+   * killed producer may still be in flight. The next producer then publishes those entries again,
+   * and the consumers drop the duplicates.
    *
    * @throws ShimException if the record was deleted or is invalid, or Kafka does not respond in
    *     time
    */
-  static long lastSequence(
+  static Optional<ByteBuffer> lastEntry(
       Consumer<byte[], ByteBuffer> consumer, TopicPartition partition, Duration timeout) {
     consumer.assign(List.of(partition));
     long end = consumer.endOffsets(List.of(partition), timeout).get(partition);
     if (end == 0) {
-      return 0;
+      return Optional.empty();
     }
     if (consumer.beginningOffsets(List.of(partition), timeout).get(partition) == end) {
       throw new ShimException(
@@ -36,7 +37,9 @@ final class PartitionEnd {
               + " begin with a new topic");
     }
     consumer.seek(partition, end - 1);
-    return RecordEntry.verify(last(consumer, partition, timeout));
+    ConsumerRecord<byte[], ByteBuffer> record = last(consumer, partition, timeout);
+    RecordEntry.verify(record);
+    return Optional.of(record.value().slice());
   }
 
   private static ConsumerRecord<byte[], ByteBuffer> last(

@@ -1,11 +1,16 @@
 package io.picsou.baseline.kafka;
 
+import io.picsou.core.entry.EntryCodec;
+import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
+import io.picsou.rsm.file.FileLogReader;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.Consumer;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.clients.producer.KafkaProducer;
@@ -25,6 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class ProducerShim implements AutoCloseable {
   private static final Logger LOG = LoggerFactory.getLogger(ProducerShim.class);
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(100);
+  private static final Duration VERIFY_TIMEOUT = Duration.ofSeconds(10);
   private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
   /** The size of the batch header and the record header, for a batch with one record. */
@@ -54,13 +60,16 @@ public final class ProducerShim implements AutoCloseable {
    * Checks the topic, creates it if necessary, and starts after the last published entries.
    *
    * @throws ShimException if Kafka does not respond in time, or the topic does not match the
-   *     settings
+   *     settings or the log
    */
   public static ProducerShim start(ProducerSettings settings, LogSource source)
       throws InterruptedException {
     CommonSettings common = settings.common();
     int maxMessage = Topics.prepare(common).orElse(Integer.MAX_VALUE);
-    Map<Integer, Long> published = lastSequences(common, settings.replica());
+    Map<Integer, Optional<ByteBuffer>> lastEntries = lastEntries(common, settings.replica());
+    Map<Integer, Long> published = new HashMap<>();
+    lastEntries.forEach((partition, entry) ->
+        published.put(partition, entry.map(each -> EntryCodec.sequenceAt(each, 0)).orElse(0L)));
     long last = Collections.max(published.values());
     if (last > 0) {
       LOG.warn(
@@ -70,6 +79,22 @@ public final class ProducerShim implements AutoCloseable {
           last);
     }
     CommittedLogReader reader = source.open(Collections.min(published.values()));
+    try {
+      // Other readers verify their own position: etcd by its history, a rotated log by its offset.
+      if (reader instanceof FileLogReader
+          || (reader instanceof TextLogReader text && text.offsets() == null)) {
+        Optional<ByteBuffer> newest =
+            lastEntries.values().stream()
+                .flatMap(Optional::stream)
+                .max(Comparator.comparingLong(each -> EntryCodec.sequenceAt(each, 0)));
+        if (newest.isPresent()) {
+          requireSameLog(source, newest.get(), common.topic());
+        }
+      }
+    } catch (RuntimeException | InterruptedException e) {
+      reader.close();
+      throw e;
+    }
     Producer<byte[], byte[]> producer = new KafkaProducer<>(settings.client());
     try {
       Publisher publisher =
@@ -84,14 +109,27 @@ public final class ProducerShim implements AutoCloseable {
     }
   }
 
-  private static Map<Integer, Long> lastSequences(CommonSettings common, int replica) {
+  private static void requireSameLog(LogSource source, ByteBuffer published, String topic)
+      throws InterruptedException {
+    long sequence = EntryCodec.sequenceAt(published, 0);
+    try (CommittedLogReader reader = source.open(sequence - 1)) {
+      Frame own = reader.read(published.remaining(), VERIFY_TIMEOUT);
+      if (own == null || !own.slice(sequence, sequence).bytes().equals(published)) {
+        throw new ShimException(
+            "Entry %d of the log is missing, or differs from the one in topic %s. Put the original file back, or begin with a new topic"
+                .formatted(sequence, topic));
+      }
+    }
+  }
+
+  private static Map<Integer, Optional<ByteBuffer>> lastEntries(
+      CommonSettings common, int replica) {
     Map<String, Object> client = ConsumerSettings.lookupClient(common);
     try (Consumer<byte[], ByteBuffer> consumer = new KafkaConsumer<>(client)) {
-      Map<Integer, Long> last = new HashMap<>();
+      Map<Integer, Optional<ByteBuffer>> last = new HashMap<>();
       for (TopicPartition each : common.partitionsOf(replica)) {
         last.put(
-            each.partition(),
-            PartitionEnd.lastSequence(consumer, each, common.unreachableTimeout()));
+            each.partition(), PartitionEnd.lastEntry(consumer, each, common.unreachableTimeout()));
       }
       return last;
     } catch (TimeoutException e) {

@@ -203,7 +203,8 @@ class FileSinkTaskTest {
   void appliesPermissionsToNewAndExistingCopies(String format, String segmentBytes)
       throws IOException {
     FakeWorker worker = new FakeWorker();
-    for (String mode : List.of("0666", "rw-r-----")) {
+    for (String mode : List.of("", "0666", "rw-r-----", "")) {
+      List<Path> old = logFiles();
       worker.append(worker.topic.size() + 1L, worker.topic.size() + 5L);
       FileSinkTask task = new FileSinkTask();
       worker.run(
@@ -222,6 +223,10 @@ class FileSinkTaskTest {
       worker.round();
       task.stop();
 
+      if (mode.isEmpty()) {
+        assertOnlyNewFilesArePrivate(old);
+        continue;
+      }
       String ofFiles = mode.equals("0666") ? "rw-rw-rw-" : mode;
       try (Stream<Path> files = Files.walk(directory)) {
         for (Path file : files.skip(1).toList()) {
@@ -239,5 +244,19 @@ class FileSinkTaskTest {
     assertThatThrownBy(
             () -> new FileSinkTask().start(Map.of("file.path", "x", "file.permissions", mode)))
         .hasMessageContaining("file.permissions");
+  }
+
+  private List<Path> logFiles() throws IOException {
+    try (Stream<Path> files = Files.walk(directory)) {
+      return files.filter(Files::isRegularFile).toList();
+    }
+  }
+
+  private void assertOnlyNewFilesArePrivate(List<Path> old) throws IOException {
+    for (Path file : logFiles()) {
+      assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
+          .as("%s", file)
+          .isEqualTo(old.contains(file) ? "rw-r-----" : "rw-------");
+    }
   }
 }

@@ -54,6 +54,7 @@ final class FileLink {
         set(end, "picsou.replica.id", "" + i);
         set(end, "picsou.sending.cluster", "a");
         set(end, "picsou.sending.replicas", "0,1");
+        set(end, "picsou.sending.r", "0"); // One sender is enough.
         set(end, "picsou.receiving.cluster", "b");
         set(end, "picsou.receiving.replicas", receivers);
       }

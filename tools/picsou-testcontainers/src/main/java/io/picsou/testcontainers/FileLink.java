@@ -64,6 +64,8 @@ public final class FileLink implements Startable {
     withSetting("orders-receiver", "picsou.listen", "0.0.0.0" + RECEIVER_PORTS);
     withSetting("orders-sender", "picsou.secret", LinkSecret.REFERENCE);
     withSetting("orders-receiver", "picsou.secret", LinkSecret.REFERENCE);
+    // The test runs as another user than the workers.
+    withSetting("orders-writer", "file.permissions", "644");
   }
 
   /**

@@ -95,7 +95,7 @@ public final class FileConfig {
                 (key, value) -> PermissionsDisk.of((String) value), () -> "a file mode, or empty"),
             Importance.MEDIUM,
             "Permissions of the copy, such as 640 or rw-r-----. They also apply to an existing copy."
-                + " If empty, new files get their permissions from the worker's umask.");
+                + " If empty, only the worker's user can read new files, and existing ones keep their permissions.");
   }
 
   /**

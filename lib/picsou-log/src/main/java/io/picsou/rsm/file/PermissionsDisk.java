@@ -13,11 +13,16 @@ import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.config.ConfigException;
 
-/** The local disk, on which the files of a log get chosen permissions regardless of the umask. */
+/**
+ * The local disk, on which the files of a copy are private, unless they have chosen permissions.
+ */
 final class PermissionsDisk implements Disk {
   static final String SETTING = "file.permissions";
 
   private static final String MODE = "unix:mode";
+
+  /** New files stay private, and existing ones keep their mode. */
+  private static final int UNCHANGED = -1;
 
   private final int mode;
 
@@ -31,10 +36,11 @@ final class PermissionsDisk implements Disk {
    * @throws ConfigException if the value is invalid
    */
   static Disk of(String value) {
+    boolean isPosix = FileSystems.getDefault().supportedFileAttributeViews().contains("unix");
     if (value == null || value.isEmpty()) {
-      return LOCAL;
+      return isPosix ? new PermissionsDisk(UNCHANGED) : LOCAL;
     }
-    if (!FileSystems.getDefault().supportedFileAttributeViews().contains("unix")) {
+    if (!isPosix) {
       throw new ConfigException(SETTING, value, "this system has no POSIX permissions");
     }
     if (value.matches("0?[67][0-7]{2}")) {
@@ -84,6 +90,9 @@ final class PermissionsDisk implements Disk {
 
   /** Keeps the special bits, such as the one by which files inherit the group of a directory. */
   private static void change(Path path, int permissions) throws IOException {
+    if (permissions == UNCHANGED) {
+      return;
+    }
     try {
       int old = (Integer) Files.getAttribute(path, MODE);
       if ((old & 0777) != permissions) {
