@@ -87,7 +87,12 @@ class RejoinIT {
     String expired = queue.get(KEYS / 2);
     expireAtA(expired);
     interruptBefore(transaction);
-    picsou("promote", "--lost", a.endpoints());
+    if (transaction == 1) {
+      // It is still demoted, and has its old revision.
+      picsou("promote", "--lost", a.endpoints(), "--skip=revision");
+    } else {
+      picsou("promote", "--lost", a.endpoints());
+    }
     if (transaction <= 2) {
       queue.remove(expired); // The second transaction creates it again.
     }

@@ -50,11 +50,11 @@ final class LeaseDetacher implements AutoCloseable {
   }
 
   /**
-   * Writes the keys, and then the facts about the source.
+   * Writes the keys.
    *
    * @return false if a client or another command has written to the target
    */
-  boolean run(List<Key> keys, ChangeSet facts) throws InterruptedException {
+  boolean run(List<Key> keys) throws InterruptedException {
     if (!writer.readCheckpoint().getValue().equals(checkpoint)) {
       return false;
     }
@@ -68,8 +68,8 @@ final class LeaseDetacher implements AutoCloseable {
         return false;
       }
     }
-    // This also moves the search for foreign writes past the last key that has expired.
-    return write(facts);
+    // This moves the search for foreign writes past the last key that has expired.
+    return write(new ChangeSet());
   }
 
   /** Returns whether {@link #run} would have noticed every write of a client. */

@@ -16,7 +16,7 @@ import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.scan.MergeCursor;
 import io.picsou.rsm.etcd.internal.scan.ResumingComparison;
 import io.picsou.rsm.etcd.internal.watch.ClusterWatch;
-import io.picsou.rsm.etcd.internal.write.ChangeSet;
+import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.Page;
 import java.util.ArrayList;
 import java.util.List;
@@ -178,7 +178,7 @@ final class Rejoiner {
     try (LeaseDetacher detacher =
         new LeaseDetacher(source, target, seeder.targetStore(), proven.start().checkpoint())) {
       if (!adopt(step.record(), proven)
-          || !detacher.run(proven.leased(), sourceFacts(proven.start(), promotedAt))
+          || !detacher.run(proven.leased())
           || !(detacher.hasSeenAllWrites() || isExactCopy(proven.start().revision()))) {
         return Outcome.STALE;
       }
@@ -217,22 +217,27 @@ final class Rejoiner {
                 proven.start().checkpoint(), record.upstream().link(), state.revision()));
     if (!state.isRejoining()) {
       // These keys describe an earlier link. In a repeated attempt, they hold the detached leases.
-      operations.add(
-          Requests.deletePrefix(
-              LeaseKeys.of(target.checkpointKey(), target.config().appliedPrefix()).prefix()));
+      operations.addAll(resetLeaseKeys(proven.start(), record.upstream().baseRevision()));
     }
     return seeder.writeStandby(record, proven.compared(), operations);
   }
 
-  /** Returns the fact by which a mirror and a promotion know that leases are recorded. */
-  private ChangeSet sourceFacts(Replication.Continuation start, long baseRevision) {
-    ChangeSet facts = new ChangeSet();
-    if (target.isMirror()) {
-      facts.setSourceRevision(start.revision());
-    } else if (start.hasLeases()) {
-      facts.leases().setFact(SourceFact.SHIFT, -baseRevision);
+  /**
+   * Deletes the keys about leases, and writes the fact by which a mirror and a promotion know that
+   * leases are recorded. etcd refuses a transaction that puts a key in a range that it deletes.
+   */
+  private List<RequestOp> resetLeaseKeys(Replication.Continuation start, long baseRevision) {
+    LeaseKeys keys = LeaseKeys.of(target.checkpointKey(), target.config().appliedPrefix());
+    if (!start.hasLeases()) {
+      return List.of(Requests.deletePrefix(keys.prefix()));
     }
-    return facts;
+    ByteString fact = keys.fact(target.isMirror() ? SourceFact.REVISION : SourceFact.SHIFT);
+    KeyInterval all = KeyInterval.ofPrefix(keys.prefix());
+    return List.of(
+        Requests.deleteRange(new KeyInterval(all.first(), fact)),
+        Requests.deleteRange(new KeyInterval(KeyInterval.after(fact), all.end())),
+        Requests.put(
+            fact, SourceFact.encode(target.isMirror() ? start.revision() : -baseRevision)));
   }
 
   /** Runs a {@link Step.FinishRejoin}. The link is null for a mirror. */
