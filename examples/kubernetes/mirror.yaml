@@ -48,7 +48,7 @@ spec:
       containers:
         - name: mirror
           image: picsou:1.9.0
-          args: [mirror, --config, /etc/picsou/mirror.properties, --on-restore=fail, --listen, "0.0.0.0:7180"]
+          args: [mirror, --config, /etc/picsou/mirror.properties, --listen, "0.0.0.0:7180"]
           # The mirror saves keys here before it overwrites them.
           workingDir: /var/lib/picsou
           ports:

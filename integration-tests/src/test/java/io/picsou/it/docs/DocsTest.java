@@ -435,7 +435,7 @@ class DocsTest {
           .lines()
           .filter(line -> line.matches("\\s*(\\./)?picsou mirror .*:2379.*"))
           .filter(line -> !line.matches(".*--(until-synced|check|dry-run).*"))
-          .filter(line -> line.contains("--replace") || !line.contains("--on-restore=fail"))
+          .filter(line -> line.contains("--replace"))
           .forEach(line -> unsafe.add(name(page) + ": " + line));
     }
     assertThat(unsafe).isEmpty();

@@ -57,11 +57,18 @@ class EtcdSourceTaskIT {
     task.start(
         Placement.embedded(
             Map.of(
-                "topic", "log",
-                "rsm.id", "a",
-                "poll.max.records", "2",
-                "etcd.on.compaction", onCompaction,
-                "etcd.endpoints", cluster.endpoint(0))));
+                "topic",
+                "log",
+                "rsm.id",
+                "a",
+                "poll.max.records",
+                "2",
+                "etcd.on.compaction",
+                onCompaction,
+                "etcd.on.restore",
+                onCompaction,
+                "etcd.endpoints",
+                cluster.endpoint(0))));
     List<Map<String, Object>> read = new ArrayList<>();
     try {
       Awaitility.await()

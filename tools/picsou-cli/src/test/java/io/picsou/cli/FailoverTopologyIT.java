@@ -203,11 +203,14 @@ class FailoverTopologyIT extends TwoClustersFixture {
   void consentThatAReadOnlySourceCannotRecordIsSpentToo() {
     Etcdctl.addUser(clusterA, "reader", List.of(), List.of("/x/"));
     Etcdctl.enableAuthentication(clusterA);
-    String[] options = {"--prefix=/x/", "--user=reader:secret", "--discard-epoch=1"};
-    mirror(0, a, b, options[0], options[1]);
-    picsou(0, "promote", "--lost", b);
+    Etcdctl.enableAuthentication(clusterB);
+    String[] options = {
+      "--prefix=/x/", "--user=reader:secret", "--dest-user=root:secret", "--discard-epoch=1"
+    };
+    mirror(0, a, b, options[0], options[1], options[2]);
+    picsou(0, "promote", "--lost", b, options[2]);
     mirror(0, a, b, options);
-    assertThat(picsou(0, "promote", "--lost", b)).contains("epoch 2");
+    assertThat(picsou(0, "promote", "--lost", b, options[2])).contains("epoch 2");
     assertThat(mirror(1, a, b, options)).contains("--discard-epoch 2");
   }
 
@@ -248,7 +251,7 @@ class FailoverTopologyIT extends TwoClustersFixture {
 
       clientB.put("picsou/applied/second", "7");
       assertThat(picsou(1, "promote", "--lost", b, "--prefix=/z/")).contains("--log");
-      picsou(0, "promote", "--lost", b, "--prefix=/z/", "--log=second");
+      picsou(0, "promote", "--lost", b, "--prefix=/z/", "--log=second", "--skip=drain,leases");
       clientA.put("/y/3", "new");
       await().until(() -> clientB.content("/y/").size() == 3 || sink.failure() != null);
       assertThat(sink.failure()).isNull();
@@ -273,7 +276,7 @@ class FailoverTopologyIT extends TwoClustersFixture {
         loadBalancer.setReuseAddress(true);
         int port = Integer.parseInt(a.substring(a.lastIndexOf(':') + 1));
         loadBalancer.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        assertThat(picsou(0, "promote", c, "--source", b))
+        assertThat(picsou(0, "promote", c, "--source", b, "--skip=leases"))
             .contains("warning: " + b + " is itself a standby", "Clients may write");
       }
     }
@@ -290,7 +293,7 @@ class FailoverTopologyIT extends TwoClustersFixture {
       assertThat(sink.failure()).isNull();
     }
     clientB.put("/own/after", "1");
-    assertThat(picsou(0, "promote", "--lost", b))
+    assertThat(picsou(0, "promote", "--lost", b, "--skip=drain"))
         .contains("Wrote 2 keys again", "nor verifies 3 keys", "Verified 2 keys");
     assertThat(clientB.content("/own/").keySet())
         .hasSize(3)

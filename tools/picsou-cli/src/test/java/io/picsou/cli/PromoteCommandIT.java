@@ -230,12 +230,15 @@ class PromoteCommandIT extends TwoClustersFixture {
   }
 
   @Test
-  void aMirrorSavesWhatItsWipedSourceHasLost() throws IOException {
+  void aMirrorKeepsWhatItsWipedSourceHasLostUntilItMayReplaceIt() throws IOException {
     Etcdctl.save(clusterB, directory.resolve("empty"));
     mirror(0, a, b);
     clusterA.restore(directory.resolve("empty"), true);
     assertThat(picsou(1, "promote", b, "--source", a)).contains("restored or wiped");
-    mirror(0, a, b);
+    assertThat(mirror(1, a, b)).contains("Replication has stopped");
+    assertThat(mirror(2, a, b, "--on-restore=follow")).contains("--replace --until-synced");
+    assertThat(clientB.content(PREFIX)).hasSize(2);
+    mirror(0, a, b, "--replace");
     assertThat(clientB.content(PREFIX)).isEmpty();
     picsou(0, "rescue", rescueFile().toString(), a);
     assertThat(clientB.content(PREFIX)).isEmpty();

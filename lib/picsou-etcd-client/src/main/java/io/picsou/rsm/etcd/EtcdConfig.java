@@ -202,8 +202,14 @@ public final class EtcdConfig {
     return config.getString(APPLIED_PREFIX);
   }
 
+  /** Returns whether the cluster is declared to be in the middle of a chain. */
   public boolean forwardApplied() {
-    return config.getBoolean(FORWARD_APPLIED);
+    return Boolean.TRUE.equals(config.getBoolean(FORWARD_APPLIED));
+  }
+
+  /** Returns whether the cluster is declared to be one side of two-way replication. */
+  public boolean isTwoWay() {
+    return Boolean.FALSE.equals(config.getBoolean(FORWARD_APPLIED));
   }
 
   /** Whether a sink that lags may write only the last of several changes of one key. */
@@ -226,9 +232,9 @@ public final class EtcdConfig {
     return !config.getString(ON_RESTORE).equals(SettingValues.SNAPSHOT);
   }
 
-  /** Returns whether {@link #HISTORY_PROOF} is set, and the other settings let it take effect. */
+  /** Returns whether each entry carries a digest of all earlier changes. */
   public boolean provesHistory() {
-    return config.getBoolean(HISTORY_PROOF) && failsOnRestore() && forwardApplied();
+    return failsOnRestore() && !isTwoWay();
   }
 
   /** The value of {@link #HEARTBEAT_INTERVAL}, if it is set. */

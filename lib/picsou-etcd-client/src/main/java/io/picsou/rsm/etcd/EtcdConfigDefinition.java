@@ -114,12 +114,12 @@ final class EtcdConfigDefinition {
         def,
         "Prefix of the keys in which sinks store their checkpoints. Sources never replicate"
             + " them. Give all connectors of a cluster the same value.");
-    Setting.inPlace(def, EtcdConfig.FORWARD_APPLIED, Type.BOOLEAN, false)
+    Setting.inPlace(def, EtcdConfig.FORWARD_APPLIED, Type.BOOLEAN, null)
         .importance(LOW)
         .documentedAs(
             "Whether to replicate the changes that a sink has applied to this cluster. In a"
                 + " chain from A to B to C, set it to true at B. For two-way replication,"
-                + " leave it false.");
+                + " set it to false at both sides. If it is not set, the task fails at the first such change of a replicated key.");
   }
 
   private static void addAppliedPrefix(ConfigDef def, String documentation) {
@@ -155,27 +155,17 @@ final class EtcdConfigDefinition {
             "What to do when etcd no longer has revisions that the connector"
                 + " needs. snapshot: resume with a snapshot of all keys. fail: stop with an"
                 + " error.");
-    Setting.inPlace(def, EtcdConfig.ON_RESTORE, Type.STRING, SettingValues.SNAPSHOT)
+    Setting.inPlace(def, EtcdConfig.ON_RESTORE, Type.STRING, "fail")
         .valid(choices)
         .documentedAs(
-            "What to do when etcd was restored from a backup or wiped. snapshot: resume with a"
-                + " snapshot, so that the target loses what the source has lost. fail: stop with an"
-                + " error, so that the target keeps its data. picsou connect sets fail, which needs write access to "
+            "What to do when etcd was restored from a backup or wiped. fail: stop with an error, so that the target keeps its data. Except in two-way replication, each entry then carries a digest of all earlier changes, which the sink checks. That needs write access to "
                 + EtcdConfig.APPLIED_PREFIX
-                + ". With "
+                + ". snapshot: resume with a snapshot, so that the target loses what the source has lost. With "
                 + EtcdConfig.ON_COMPACTION
                 + "=fail, the connector stops in any case.");
-    Setting.inPlace(def, EtcdConfig.HISTORY_PROOF, Type.BOOLEAN, false)
+    Setting.inPlace(def, EtcdConfig.HISTORY_PROOF, Type.BOOLEAN, true)
         .importance(LOW)
-        .documentedAs(
-            "Whether each entry carries a digest of all earlier changes, so that the sink stops if the cluster has"
-                + " gone back in time. picsou connect sets it if all workers know it. It takes effect only with "
-                + EtcdConfig.ON_RESTORE
-                + "=fail and "
-                + EtcdConfig.FORWARD_APPLIED
-                + "=true, and needs write access to "
-                + EtcdConfig.APPLIED_PREFIX
-                + ".");
+        .documentedAs("Has no effect. See " + EtcdConfig.ON_RESTORE + ".");
     Setting.inPlace(def, EtcdConfig.SNAPSHOT_INTERVAL, Type.LONG, 0L)
         .valid(atLeast(0))
         .importance(LOW)

@@ -96,7 +96,9 @@ class EtcdSecurityIT {
   void logsInAndAgainAfterTheMemberForgotTheToken() throws Exception {
     try (EtcdCluster cluster = EtcdCluster.start(directory, 1)) {
       enableAuthentication(cluster);
-      String[] login = {EtcdConfig.USER, "root", EtcdConfig.PASSWORD, "secret"};
+      String[] login = {
+        EtcdConfig.USER, "root", EtcdConfig.PASSWORD, "secret", EtcdConfig.FORWARD_APPLIED, "true"
+      };
       EtcdConfig config = ReaderRun.config(cluster.endpoint(0), login);
       try (EtcdApplier applier = EtcdApplier.open(config, "a");
           EtcdLogReader reader = EtcdLogReader.open(config, EtcdOffset.START)) {
@@ -212,6 +214,7 @@ class EtcdSecurityIT {
     }
     try (EtcdCluster cluster = EtcdCluster.start(directory, 1, pem.settings(), pem.flags())) {
       settings.put(EtcdConfig.ENDPOINTS, cluster.endpoint(0));
+      settings.put(EtcdConfig.FORWARD_APPLIED, "true");
       EtcdConfig config = EtcdConfig.of(settings);
       try (EtcdApplier applier = EtcdApplier.open(config, "a");
           EtcdLogReader reader = EtcdLogReader.open(config, EtcdOffset.START)) {

@@ -92,8 +92,12 @@ class HeartbeatIT {
 
   @Test
   void twoWayReplicationDoesNotEchoHeartbeats() {
-    try (LogCopy forth = new LogCopy("a", a, 0, b, INTERVAL, "2000").start();
-        LogCopy back = new LogCopy("b", b, 0, a, INTERVAL, "2000").start()) {
+    try (LogCopy forth =
+            new LogCopy("a", a, 0, b, INTERVAL, "2000", EtcdConfig.FORWARD_APPLIED, "false")
+                .start();
+        LogCopy back =
+            new LogCopy("b", b, 0, a, INTERVAL, "2000", EtcdConfig.FORWARD_APPLIED, "false")
+                .start()) {
       long settled = System.currentTimeMillis() + 6_000;
       eventually(() -> time() > settled);
       long begin = System.currentTimeMillis();

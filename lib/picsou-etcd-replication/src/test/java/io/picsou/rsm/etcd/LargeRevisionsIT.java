@@ -65,6 +65,11 @@ class LargeRevisionsIT {
     return new LogCopy(log, from, 0, to, EtcdConfig.STALL_TIMEOUT, "10000");
   }
 
+  private LogCopy twoWay(String log, EtcdCluster from, EtcdCluster to) {
+    return new LogCopy(
+        log, from, 0, to, EtcdConfig.STALL_TIMEOUT, "10000", EtcdConfig.FORWARD_APPLIED, "false");
+  }
+
   /** Puts keys of 100 bytes. */
   private void fill(int count, long lease) {
     List<RequestOp> puts =
@@ -153,8 +158,8 @@ class LargeRevisionsIT {
   @Test
   void twoWayReplicationConvergesAfterSteps() {
     start("--max-request-bytes=" + (32 << 10));
-    LogCopy fromA = run(copy("a", a, b));
-    LogCopy fromB = run(copy("b", b, a));
+    LogCopy fromA = run(twoWay("a", a, b));
+    LogCopy fromB = run(twoWay("b", b, a));
     fill(1_000, 0);
     awaitCopy();
     copies.forEach(LogCopy::close);

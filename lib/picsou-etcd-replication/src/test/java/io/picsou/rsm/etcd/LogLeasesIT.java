@@ -20,6 +20,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** Verifies when a log carries leases, and that its replicas agree on every entry. */
 @Execution(ExecutionMode.CONCURRENT)
 class LogLeasesIT {
+  /** Anchors would add revisions, which these tests count. */
+  private static final String[] NO_PROOF = {EtcdConfig.ON_RESTORE, "snapshot"};
+
   private static final String NAME = "picsou/applied/sources/a";
 
   @TempDir Path directory;
@@ -56,8 +59,16 @@ class LogLeasesIT {
   void aReplicaThatReadsAfterTheLeasesHaveEndedMakesTheSameEntries() {
     try (EtcdCluster cluster = EtcdCluster.start(directory, 1);
         EtcdClient client = cluster.client(0);
-        LogCopy first = new LogCopy(cluster, 0, null).start();
-        LogCopy late = new LogCopy(cluster, 0, null, EtcdConfig.ON_COMPACTION, "fail")) {
+        LogCopy first = new LogCopy(cluster, 0, null, NO_PROOF).start();
+        LogCopy late =
+            new LogCopy(
+                cluster,
+                0,
+                null,
+                EtcdConfig.ON_RESTORE,
+                "snapshot",
+                EtcdConfig.ON_COMPACTION,
+                "fail")) {
       client.put("first", "");
       await().until(() -> client.count(NAME) == 1);
       long lease = client.grant(600);
@@ -83,11 +94,19 @@ class LogLeasesIT {
       client.put(NAME, "v1");
       long lease = client.grant(600);
       client.put("lock", "", lease);
-      LogCopy old = new LogCopy(cluster, 0, null, EtcdConfig.ON_COMPACTION, "fail");
+      LogCopy old =
+          new LogCopy(
+              cluster,
+              0,
+              null,
+              EtcdConfig.ON_RESTORE,
+              "snapshot",
+              EtcdConfig.ON_COMPACTION,
+              "fail");
       try (old) {
         awaitEnd(client, old.start());
       }
-      LogCopy upgraded = old.with(cluster, 0, null);
+      LogCopy upgraded = old.with(cluster, 0, null, NO_PROOF);
       try (upgraded) {
         upgraded.start();
         client.put("lock", "again", lease);
@@ -95,8 +114,18 @@ class LogLeasesIT {
         awaitEnd(client, upgraded);
         assertThat(entries(upgraded).values()).hasSize(4).allMatch(text -> text.startsWith("[] "));
       }
-      try (LogCopy switching = upgraded.with(cluster, 0, null, EtcdConfig.LEASES, "true").start();
-          LogCopy other = upgraded.with(cluster, 0, null)) {
+      try (LogCopy switching =
+              upgraded
+                  .with(
+                      cluster,
+                      0,
+                      null,
+                      EtcdConfig.ON_RESTORE,
+                      "snapshot",
+                      EtcdConfig.LEASES,
+                      "true")
+                  .start();
+          LogCopy other = upgraded.with(cluster, 0, null, NO_PROOF)) {
         await()
             .until(() ->
                 client.get("picsou/applied/snapshot/a").getValue().toStringUtf8().endsWith(" end"));

@@ -348,6 +348,7 @@ class RestoredSourceIT {
     replicated = data(target);
     copy.close();
     source.delete(HISTORY);
+    source.delete("picsou/applied/timeline/a");
     Path past = directory.resolve("past");
     Etcdctl.save(from, past);
     restore(past, true);

@@ -59,7 +59,7 @@ final class RollbackReplica {
     TimelineStore store = new TimelineStore(etcd, KEYS, CONFIG.replicatedKeys());
     sequencer = new RevisionSequencer(CONFIG, "a", committed);
     selector = new SnapshotSelector(REPLICATED.digest(), CHUNK_BYTES);
-    prover = new HistoryProver(store, true, true, () -> connection, () -> etcd);
+    prover = new HistoryProver(store, true, () -> connection, () -> etcd);
     anchors = new AnchorWriter(store, prover, random::nextInt);
     lost = false;
     joins = false;

@@ -168,12 +168,33 @@ class SeveralLogsIT {
 
   @Test
   void aConnectorThatIsRegisteredAgainMayHaveOtherSettingsOnceItsLogHasStopped() {
-    LogCopy again = run("a", "first", EtcdConfig.INCLUDE, "/shop/");
+    LogCopy again =
+        run("a", "first", EtcdConfig.INCLUDE, "/shop/", EtcdConfig.ON_RESTORE, "snapshot");
     assertRefused(again, "selects different keys");
     assertFollows(first);
     first.close();
     again.start();
     assertFollows(again);
     assertThat(client.get(OWNER).getValue().toStringUtf8()).contains("restore=snapshot");
+  }
+
+  @Test
+  void newPrefixesOfASharedLogNeedARequestForASnapshot() {
+    LogCopy second = run("a", "second");
+    assertFollows(second);
+    assertFollows(first);
+    second.close();
+    first.close();
+
+    LogCopy changed = run(first.with(cluster, 0, null, EtcdConfig.INCLUDE, "/shop/"));
+    await().until(() -> changed.failure() != null);
+    assertThat(changed.failure()).hasMessageContaining("request a snapshot");
+
+    changed.close();
+    client.put(MARKER, "begin");
+    changed.start();
+    await()
+        .failFast(() -> assertThat(changed.failure()).isNull())
+        .until(() -> changed.starts() == 1);
   }
 }

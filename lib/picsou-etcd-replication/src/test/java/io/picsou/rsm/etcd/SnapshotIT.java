@@ -110,6 +110,7 @@ class SnapshotIT {
 
   @Test
   void resumesAfterTheSourceWasRestored() {
+    copy = new LogCopy(from, 0, to, EtcdConfig.ON_RESTORE, "snapshot");
     fill(20, 10);
     copy.start();
     awaitEqual();
@@ -197,7 +198,8 @@ class SnapshotIT {
   void aSourceOfAnOlderVersionJoinsTheOthersOnceItIsUpgraded() throws Exception {
     fill(5, 10);
     long before = source.revision();
-    EtcdConfig config = ReaderRun.config(from.endpoint(0));
+    EtcdConfig config = ReaderRun.config(from.endpoint(0), EtcdConfig.ON_RESTORE, "snapshot");
+    copy = new LogCopy(from, 0, to, EtcdConfig.ON_RESTORE, "snapshot");
     EtcdOffset position;
     try (EtcdLogReader old = EtcdLogReader.open(config, EtcdOffset.START)) {
       ReaderRun.entries(old, before - 1);

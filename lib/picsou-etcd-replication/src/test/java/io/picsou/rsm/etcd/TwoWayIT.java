@@ -33,8 +33,8 @@ class TwoWayIT {
     b = EtcdCluster.start(directory.resolve("b"), 1);
     atA = new EtcdClient(a.endpoint(0));
     atB = new EtcdClient(b.endpoint(0));
-    fromA = new LogCopy("a", a, 0, b);
-    fromB = new LogCopy("b", b, 0, a);
+    fromA = new LogCopy("a", a, 0, b, EtcdConfig.FORWARD_APPLIED, "false");
+    fromB = new LogCopy("b", b, 0, a, EtcdConfig.FORWARD_APPLIED, "false");
   }
 
   @AfterEach
@@ -101,8 +101,26 @@ class TwoWayIT {
   void convergesDespiteACompactedHistory() {
     atB.put("both", "b");
     // Only one log runs at a time, so its sink does not detect a reverse link.
-    fromA = fromA.with(a, 0, b, EtcdConfig.FOREIGN_KEYS, SettingValues.REPLACE).start();
-    fromB = fromB.with(b, 0, a, EtcdConfig.FOREIGN_KEYS, SettingValues.REPLACE);
+    fromA =
+        fromA
+            .with(
+                a,
+                0,
+                b,
+                EtcdConfig.FOREIGN_KEYS,
+                SettingValues.REPLACE,
+                EtcdConfig.FORWARD_APPLIED,
+                "false")
+            .start();
+    fromB =
+        fromB.with(
+            b,
+            0,
+            a,
+            EtcdConfig.FOREIGN_KEYS,
+            SettingValues.REPLACE,
+            EtcdConfig.FORWARD_APPLIED,
+            "false");
     for (String key : new String[] {"both", "other"}) {
       atA.put(key, "a");
       Awaitility.await().until(() -> "a".equals(atB.content().get(key)));
@@ -137,5 +155,20 @@ class TwoWayIT {
     for (LogCopy each : copies) {
       each.start();
     }
+  }
+
+  @Test
+  @Tag("slow")
+  void theSourceOfAChainDoesNotLetTheSinkOverwriteForeignKeys() {
+    fromA = new LogCopy("a", a, 0, b).start();
+    fromB = new LogCopy("b", b, 0, null, EtcdConfig.FORWARD_APPLIED, "true").start();
+    atB.put("own", "b");
+    Awaitility.await().until(() -> fromB.offset().sequence() > 0);
+
+    atA.put("own", "a");
+
+    Awaitility.await().until(() -> fromA.failure() != null);
+    assertThat(fromA.failure()).hasMessageContaining("another client has written to own");
+    assertThat(atB.content()).containsEntry("own", "b");
   }
 }

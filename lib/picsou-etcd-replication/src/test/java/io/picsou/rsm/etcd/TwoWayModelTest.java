@@ -22,7 +22,8 @@ import net.jqwik.api.Tag;
 /** Models of two clusters replicate to each other, while clients write to both. */
 @Tag("slow")
 class TwoWayModelTest {
-  private static final EtcdConfig CONFIG = ReaderRun.config("a:1");
+  private static final EtcdConfig CONFIG =
+      ReaderRun.config("a:1", EtcdConfig.FORWARD_APPLIED, "false");
   private static final ByteString APPLIED_PREFIX = bytes(CONFIG.appliedPrefix());
   private static final KeyIntervals REPLICATED_KEYS =
       CONFIG.replicatedKeys().without(APPLIED_PREFIX);

@@ -79,14 +79,7 @@ public final class MirrorCommand implements Callable<Integer> {
       description = "Overwrite TO although it was promoted in this epoch, as after a split brain.")
   private long discardedEpoch;
 
-  @Option(
-      names = "--on-restore",
-      paramLabel = "follow|fail",
-      defaultValue = "follow",
-      description =
-          "What to do when FROM was restored from a backup or wiped. follow: save what TO loses to a"
-              + " rescue file, and make it equal to FROM. fail: stop, so that TO keeps its data,"
-              + " until the mirror is started with --replace. Default: follow")
+  @Option(names = "--on-restore", defaultValue = "fail", hidden = true)
   private String onRestore;
 
   @Option(
@@ -212,11 +205,12 @@ public final class MirrorCommand implements Callable<Integer> {
   }
 
   private MirrorOptions options() {
-    if (!List.of("follow", "fail").contains(onRestore)) {
+    if (!onRestore.equals("fail")) {
       throw new ParameterException(
-          spec.commandLine(), "--on-restore must be follow or fail, not '%s'".formatted(onRestore));
+          spec.commandLine(),
+          "A mirror always stops if FROM was restored or wiped, so remove --on-restore. To follow a restore, run the mirror once with --replace --until-synced.");
     }
-    return new MirrorOptions(rescue.directory(), discardedEpoch, false, onRestore.equals("fail"));
+    return new MirrorOptions(rescue.directory(), discardedEpoch, false);
   }
 
   private MirrorSettings settings() {

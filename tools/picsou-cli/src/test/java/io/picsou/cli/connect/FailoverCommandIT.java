@@ -173,7 +173,7 @@ class FailoverCommandIT {
   @ValueSource(booleans = {true, false})
   @Tag("ci")
   void aLinkIsNotResumedAfterThePrimaryHasLostWrites(boolean proves) throws Exception {
-    Files.writeString(pair, Files.readString(pair) + "etcd.history.proof=" + proves + "\n");
+    Files.writeString(pair, Files.readString(pair) + (proves ? "" : "etcd.on.restore=snapshot\n"));
     operator.connect(0, "start", "a", "b");
     Path backup = directory.resolve("backup");
     Etcdctl.save(a, backup);

@@ -168,7 +168,12 @@ class PlannedSwitchIT {
     b.kill(0);
     operator.stopMovingClients();
     long applied = appliedAtA();
-    operator.connect(0, "failover", "a", "--lost");
+    if (lastLine.equals("Clients may write")) {
+      // The old primary is still demoted, and has its old revision.
+      operator.connect(0, "failover", "a", "--lost", "--skip=revision");
+    } else {
+      operator.connect(0, "failover", "a", "--lost");
+    }
 
     b.restartAll(0);
     long replicated =

@@ -161,7 +161,7 @@ public final class Mirror implements AutoCloseable {
     }
     TopologyChecks.checkNoLoop(settings, source, target, leaderLease);
     try (MirrorWriter writer =
-        new MirrorWriter(target, settings.target(), settings.range(), context)) {
+        new MirrorWriter(source, target, settings.target(), settings.range(), context)) {
       writer.readCheckpoint();
       String restore = findRestore(writer, gate(writer), false);
       if (restore != null && stopsOnRestore()) {
@@ -180,24 +180,18 @@ public final class Mirror implements AutoCloseable {
   /** Returns true if the goal is reached, and false if the mirror must begin again. */
   private boolean runOnce(long goal) throws InterruptedException {
     try (MirrorWriter writer =
-        new MirrorWriter(target, settings.target(), settings.range(), context)) {
+        new MirrorWriter(source, target, settings.target(), settings.range(), context)) {
       if (!awaitLeadership(writer, goal)) {
         return isSynced(goal, false);
       }
       TopologyChecks.checkNoLoop(settings, source, target, leaderLease);
-      if (waitedForSource(writer, goal, false)) {
+      if (waitedForSource(writer, goal)) {
         return false;
       }
       MirrorGate gate = gate(writer);
       String restore = findRestore(writer, gate, true);
       if (restore != null && stopsOnRestore()) {
         throw stoppedByRestore(restore);
-      }
-      if (restore != null
-          && writer.history().standby()
-          && !overridesRestore()
-          && waitedForSource(writer, goal, true)) {
-        return false;
       }
       long writtenAt = writer.checkpointWrittenAt();
       roles.prepare(restore == null ? trigger : Trigger.SOURCE_RESTORED);
@@ -222,17 +216,14 @@ public final class Mirror implements AutoCloseable {
     return new MirrorGate(settings.range(), context, source, writer, options);
   }
 
+  /** Only a start with --replace may follow a restore. */
   private boolean stopsOnRestore() {
-    return options.catchUpOnly() || (options.failsOnRestore() && !overridesRestore());
-  }
-
-  private boolean overridesRestore() {
-    return settings.replace() && !hasStarted;
+    return options.catchUpOnly() || !settings.replace() || hasStarted;
   }
 
   /**
    * Returns how the source is known to be restored, or null. The planner follows a restore that it
-   * recognizes itself, so a mirror that may have to stop or wait looks for one first.
+   * recognizes itself, so a mirror that may have to stop looks for one first.
    *
    * @param stores whether to store a new verdict in the checkpoint
    */
@@ -247,7 +238,7 @@ public final class Mirror implements AutoCloseable {
       return "the checkpoint records that";
     }
     // The planner would write a missing role record again, and so destroy that evidence.
-    if (!stopsOnRestore() && !writer.history().standby() && !gate.hasLostRoleRecord()) {
+    if (!stopsOnRestore() && !gate.hasLostRoleRecord()) {
       return null;
     }
     RaftSample sample = source.raftSample();
@@ -295,34 +286,28 @@ public final class Mirror implements AutoCloseable {
    * Waits while the source is an incomplete copy of its own source, so that the target keeps what
    * it has. It also returns when the target's checkpoint changes.
    *
-   * @param expectsCopy whether the source is a standby that was wiped, so that a copy is incomplete
-   *     even before it has begun
    * @return whether it has waited, so that the mirror must begin again
    */
-  private boolean waitedForSource(MirrorWriter writer, long goal, boolean expectsCopy)
-      throws InterruptedException {
+  private boolean waitedForSource(MirrorWriter writer, long goal) throws InterruptedException {
     ChainState chain = new ChainState(source, settings.range().prefix());
     ByteString copy = chain.load(0).incomplete();
-    boolean missing = expectsCopy && !chain.isChain();
-    if (copy == null && !missing) {
+
+    if (copy == null) {
       return false;
     }
     roles.check(trigger);
-    String why =
-        missing ? "the source was a standby, and has lost its copy" : incompleteSource(copy);
+    String why = incompleteSource(copy);
     String advice =
         "Let a copy into the source finish. If its primary is lost, promote the target if it has a"
-            + " complete copy, and the source only otherwise"
-            + (missing ? ". To save the target's keys and overwrite them, add --replace" : "");
+            + " complete copy, and the source only otherwise";
     context.log("%s; waiting. %s".formatted(why, advice));
     context.setOutage(chain, why);
     long writtenAt = writer.checkpointWrittenAt();
     ByteString position = null;
     long movedNanos = 0;
     try {
-      while ((missing ? !chain.isChain() : copy != null)
-          && writer.checkpointWrittenAt() == writtenAt) {
-        ByteString current = missing ? ByteString.EMPTY : chain.position(copy);
+      while (copy != null && writer.checkpointWrittenAt() == writtenAt) {
+        ByteString current = chain.position(copy);
         if (!current.equals(position)) {
           position = current;
           movedNanos = System.nanoTime();

@@ -168,11 +168,8 @@ final class MirrorGate {
         file = rescue.commit();
       }
     } catch (RsmException e) {
-      // A restore can escape the Raft log, so a mirror that must stop at one deletes no unsaved
-      // key.
-      if (!probable
-          || (options.failsOnRestore()
-              && compare(CURRENT_REVISION, (key, value) -> {}).losesKeys())) {
+      // A restore can escape the Raft log, so the mirror deletes no unsaved key.
+      if (!probable || compare(CURRENT_REVISION, (key, value) -> {}).losesKeys()) {
         throw e;
       }
       // The Raft log shows that the history continues, so the file is only a precaution.

@@ -8,15 +8,8 @@ import java.nio.file.Path;
  * @param rescueDirectory where it saves keys before it overwrites them
  * @param discardedEpoch the epoch of a promoted target that it may overwrite; 0 for none
  * @param catchUpOnly whether it must fail instead of beginning a new copy
- * @param failsOnRestore whether it must fail instead of following a restored or wiped source
  */
-public record MirrorOptions(
-    Path rescueDirectory, long discardedEpoch, boolean catchUpOnly, boolean failsOnRestore) {
+public record MirrorOptions(Path rescueDirectory, long discardedEpoch, boolean catchUpOnly) {
   /** Saves keys in the working directory, and never overwrites a promoted cluster. */
   public static final MirrorOptions DEFAULT = new MirrorOptions(Path.of(""), 0, false);
-
-  /** Creates the options of a mirror that follows a restored source. */
-  public MirrorOptions(Path rescueDirectory, long discardedEpoch, boolean catchUpOnly) {
-    this(rescueDirectory, discardedEpoch, catchUpOnly, false);
-  }
 }

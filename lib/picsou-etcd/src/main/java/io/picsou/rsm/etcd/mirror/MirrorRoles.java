@@ -161,7 +161,7 @@ final class MirrorRoles implements Replication {
    */
   private void refuseForeignWrites() throws InterruptedException {
     try (MirrorWriter writer =
-        new MirrorWriter(target, settings.target(), settings.range(), context)) {
+        new MirrorWriter(source, target, settings.target(), settings.range(), context)) {
       if (writer.readCheckpoint() != null) {
         writer.check();
       }

@@ -23,6 +23,7 @@ import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyText;
 import io.picsou.rsm.etcd.keys.Page;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -47,6 +48,7 @@ final class MirrorWriter implements AutoCloseable {
 
   private static final Duration HISTORY_TIMEOUT = Duration.ofMillis(500);
 
+  private final ClusterClient source;
   private final ClusterClient cluster;
   private final MirrorContext context;
   private final KeyRange range;
@@ -57,7 +59,13 @@ final class MirrorWriter implements AutoCloseable {
   private MirrorHistory history = MirrorHistory.NONE;
   private String storedHistory = "";
 
-  MirrorWriter(ClusterClient cluster, MirrorEnd end, KeyRange range, MirrorContext context) {
+  MirrorWriter(
+      ClusterClient source,
+      ClusterClient cluster,
+      MirrorEnd end,
+      KeyRange range,
+      MirrorContext context) {
+    this.source = source;
     this.cluster = cluster;
     this.context = context;
     this.range = range;
@@ -149,7 +157,8 @@ final class MirrorWriter implements AutoCloseable {
   }
 
   /**
-   * Verifies that this instance is still active, and that no other client has put a mirrored key.
+   * Verifies that this instance is still active, and that no other client has changed a mirrored
+   * key.
    */
   void check() throws InterruptedException {
     MirrorCheckpoint before = checkpoint;
@@ -163,14 +172,35 @@ final class MirrorWriter implements AutoCloseable {
   }
 
   private void failOnForeignWrites() throws InterruptedException {
-    List<ByteString> found =
-        awaitForeignWrites().entrySet().stream()
-            .filter(each -> !each.getValue())
-            .map(Map.Entry::getKey)
-            .filter(key -> range.containsSuffix(key.substring(range.toPrefix().size())))
-            .sorted(KeyInterval.ORDER)
-            .toList();
-    failIfAny("another client has written to the mirrored keys of the target", found);
+    List<ByteString> put = new ArrayList<>();
+    List<ByteString> deleted = new ArrayList<>();
+    awaitForeignWrites()
+        .forEach((key, isDeletion) -> {
+          if (range.containsSuffix(suffixOf(key))) {
+            (isDeletion ? deleted : put).add(key);
+          }
+        });
+    put.sort(KeyInterval.ORDER);
+    failIfAny("another client has written to the mirrored keys of the target", put);
+    for (ByteString key : deleted) {
+      if (isMissed(suffixOf(key))) {
+        failIfAny("another client has deleted mirrored keys of the target", List.of(key));
+      }
+    }
+  }
+
+  private ByteString suffixOf(ByteString targetKey) {
+    return targetKey.substring(range.toPrefix().size());
+  }
+
+  /** A deletion is harmless if the copy has not reached the key yet, or the source lacks it too. */
+  private boolean isMissed(ByteString suffix) throws InterruptedException {
+    return checkpoint != null
+        && KeyRange.isBelow(suffix, checkpoint.copied())
+        && source
+                .get("reading a key that the target has lost", range.prefix().concat(suffix), 0)
+                .getVersion()
+            > 0;
   }
 
   private Map<ByteString, Boolean> awaitForeignWrites() throws InterruptedException {

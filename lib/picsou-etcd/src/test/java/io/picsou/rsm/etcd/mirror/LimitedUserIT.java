@@ -75,6 +75,9 @@ class LimitedUserIT {
   @Test
   void mirrorsThePrefixThroughRestartsOfBoth() throws Exception {
     askForUsers();
+    assertThatThrownBy(() -> MirrorRun.sync(below("shop/")))
+        .hasMessageContaining("etcdctl auth enable");
+    both.protectTarget();
     MirrorRun.sync(below("shop/"));
     assertThat(data(both.target, "")).hasSize(100).isEqualTo(data(source, "shop/"));
     source.delete("shop/7");

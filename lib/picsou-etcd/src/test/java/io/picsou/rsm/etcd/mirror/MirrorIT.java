@@ -290,10 +290,12 @@ class MirrorIT {
             new ClusterClient(settings.target(), context, settings.range().toPrefix());
         ClusterClient other =
             new ClusterClient(settings.target(), context, settings.range().toPrefix())) {
-      MirrorWriter frozen = new MirrorWriter(one, settings.target(), settings.range(), context);
+      MirrorWriter frozen =
+          new MirrorWriter(one, one, settings.target(), settings.range(), context);
       frozen.readCheckpoint();
       frozen.write(checkpoint, change("1"));
-      MirrorWriter active = new MirrorWriter(other, settings.target(), settings.range(), context);
+      MirrorWriter active =
+          new MirrorWriter(other, other, settings.target(), settings.range(), context);
       active.readCheckpoint();
       active.write(checkpoint.heldBy(2), new ChangeSet());
       assertThatThrownBy(() -> frozen.write(checkpoint, change("2")))
@@ -347,5 +349,23 @@ class MirrorIT {
 
     both.target.delete("stopped/8");
     assertThat(differences("stopped/")).containsExactly("stopped/8 is missing in the target");
+  }
+
+  @Test
+  void stopsIfAnotherClientDeletesAKeyThatTheSourceHas() throws Exception {
+    fill("deleted/", 10);
+    MirrorRun.sync(both.below("deleted/"));
+    both.source.delete("deleted/1");
+    both.target.delete("deleted/1");
+    MirrorRun mirror = MirrorRun.start(both.below("deleted/"));
+    both.source.put("deleted/new", "1");
+    both.awaitEqual("deleted/");
+
+    both.target.delete("deleted/2");
+
+    assertThatThrownBy(mirror::await)
+        .hasMessageContaining("has deleted mirrored keys of the target, such as deleted/2");
+    MirrorRun.sync(MirrorRun.replacing(both.below("deleted/")));
+    both.assertEqual("deleted/");
   }
 }

@@ -37,8 +37,8 @@ class RestoredMirrorSourceIT {
   private EtcdClient source;
   private Map<String, String> login = Map.of();
   private MirrorSettings settings;
-  private MirrorOptions follow;
-  private MirrorOptions fail;
+
+  private MirrorOptions options;
   private Path backup;
 
   @BeforeEach
@@ -47,8 +47,8 @@ class RestoredMirrorSourceIT {
     source = both.from.client(0);
     settings = both.below("shop/");
     Path rescue = Files.createDirectory(directory.resolve("rescue"));
-    follow = new MirrorOptions(rescue, 0, false, false);
-    fail = new MirrorOptions(rescue, 0, false, true);
+
+    options = new MirrorOptions(rescue, 0, false);
     backup = directory.resolve("backup");
     source.put("shop/stock", "10");
   }
@@ -61,14 +61,14 @@ class RestoredMirrorSourceIT {
 
   /** Takes the backup, and replicates orders that it lacks. */
   private void backUpAndOrder() throws Exception {
-    MirrorRun.sync(settings, fail);
+    MirrorRun.sync(settings, options);
     Etcdctl.save(both.from, backup);
     order();
   }
 
   private void order() throws Exception {
     write("shop/order/", 5);
-    MirrorRun.sync(settings, fail);
+    MirrorRun.sync(settings, options);
   }
 
   private void write(String prefix, int keys) {
@@ -97,7 +97,7 @@ class RestoredMirrorSourceIT {
 
   private String rescued() throws IOException {
     StringBuilder text = new StringBuilder();
-    try (Stream<Path> files = Files.list(follow.rescueDirectory())) {
+    try (Stream<Path> files = Files.list(options.rescueDirectory())) {
       for (Path file : files.toList()) {
         text.append(Files.readString(file));
       }
@@ -107,7 +107,7 @@ class RestoredMirrorSourceIT {
 
   private void assertStops() {
     Map<String, String> before = data(both.target, "");
-    assertThatThrownBy(() -> MirrorRun.sync(settings, fail))
+    assertThatThrownBy(() -> MirrorRun.sync(settings, options))
         .hasMessageContaining("Replication has stopped")
         .hasMessageContaining("picsou promote --lost " + both.to.endpoints());
     assertThat(data(both.target, "")).isEqualTo(before);
@@ -121,7 +121,7 @@ class RestoredMirrorSourceIT {
   @Test
   void aRunningMirrorStopsDespiteReplaceUntilItIsStartedWithIt() throws Exception {
     backUpAndOrder();
-    MirrorRun mirror = MirrorRun.start(MirrorRun.replacing(settings), fail);
+    MirrorRun mirror = MirrorRun.start(MirrorRun.replacing(settings), options);
     source.put("shop/order/last", "paid");
     both.awaitEqual("shop/");
     restore();
@@ -131,16 +131,16 @@ class RestoredMirrorSourceIT {
     assertStops();
     assertThat(rescued()).isEmpty();
 
-    MirrorRun.sync(MirrorRun.replacing(settings), fail);
+    MirrorRun.sync(MirrorRun.replacing(settings), options);
     assertEqual();
     assertThat(rescued()).contains("diverged put shop/order/last paid");
-    MirrorRun.sync(settings, fail);
+    MirrorRun.sync(settings, options);
   }
 
   @Test
   void aRunningMirrorFollowsARestoreThatLosesOnlyHeartbeats() throws Exception {
     String heartbeat = "picsou/applied/heartbeat/a";
-    try (MirrorRun mirror = MirrorRun.start(settings, fail)) {
+    try (MirrorRun mirror = MirrorRun.start(settings, options)) {
       both.awaitEqual("shop/");
       source.put("shop/stock", "9");
       source.put(heartbeat, "v1 1");
@@ -178,6 +178,7 @@ class RestoredMirrorSourceIT {
   void aUserWhoMayOnlyReadThePrefixTellsACompactionFromARestore() throws Exception {
     Etcdctl.addUser(both.from, "guest", List.of(), List.of("shop/"));
     Etcdctl.enableAuthentication(both.from);
+    both.protectTarget();
     Etcdctl.save(both.from, backup, "--user=root:secret");
     login = Map.of(EtcdConfig.USER, "root", EtcdConfig.PASSWORD, "secret");
     source.close();
@@ -189,12 +190,12 @@ class RestoredMirrorSourceIT {
             EtcdConfig.PASSWORD, "secret");
     settings =
         new MirrorSettings(
-            new MirrorEnd(guest, Map.of()), settings.target(), "shop/", "shop/", false);
+            new MirrorEnd(guest, Map.of()), both.below("shop/").target(), "shop/", "shop/", false);
     order();
     source.put("shop/stock", "5");
     source.delete("shop/order/0");
     overtakeAndCompact();
-    MirrorRun.sync(settings, fail);
+    MirrorRun.sync(settings, options);
     assertEqual();
     assertThat(rescued()).isEmpty();
 
@@ -202,7 +203,7 @@ class RestoredMirrorSourceIT {
     overtakeAndCompact();
     overtakeAndCompact();
     assertStops();
-    MirrorRun.sync(settings, follow);
+    MirrorRun.sync(MirrorRun.replacing(settings), options);
     assertEqual();
     assertThat(rescued()).contains("shop/order/4 paid", "shop/stock 5");
   }
@@ -213,10 +214,10 @@ class RestoredMirrorSourceIT {
     restore();
     overtakeAndCompact();
     hideRestoreFromRaft();
-    MirrorOptions unwritable = new MirrorOptions(backup.resolve("below-a-file"), 0, false, true);
+    MirrorOptions unwritable = new MirrorOptions(backup.resolve("below-a-file"), 0, false);
     assertThatThrownBy(() -> MirrorRun.sync(settings, unwritable))
         .hasMessageContaining("--rescue-dir");
-    assertThat(MirrorRun.sync(settings, fail)).anyMatch(line -> line.contains("precaution"));
+    assertThat(MirrorRun.sync(settings, options)).anyMatch(line -> line.contains("precaution"));
     assertEqual();
     assertThat(rescued()).contains("shop/order/0 paid", "shop/order/4 paid");
   }
@@ -225,12 +226,13 @@ class RestoredMirrorSourceIT {
   void aDeletionInTheTargetThatLooksLikeARestoreHasAWayForward() throws Exception {
     order();
     both.target.delete("shop/order/0");
+    both.target.compact(both.target.put("elsewhere", "1"));
     source.delete("shop/order/4");
     overtakeAndCompact();
-    assertThatThrownBy(() -> MirrorRun.sync(settings, fail))
+    assertThatThrownBy(() -> MirrorRun.sync(settings, options))
         .hasMessageContaining("--replace. Do that too if the source was not restored");
 
-    MirrorRun.sync(MirrorRun.replacing(settings), fail);
+    MirrorRun.sync(MirrorRun.replacing(settings), options);
     assertEqual();
     assertThat(rescued()).contains("superseded delete shop/order/0");
   }
@@ -263,45 +265,35 @@ class RestoredMirrorSourceIT {
     String ahead =
         "v1 revision=90000:0000000000000000 copied=%s cluster=1 prefix= lease=1 from=a:1";
     source.put("picsou/mirror/", ahead.formatted("all"));
-    try (MirrorRun mirror = MirrorRun.start(settings, follow)) {
-      both.awaitEqual("shop/");
-      assertThat(both.target.content())
-          .containsEntry("picsou/mirror/picsou/leases/shop%2F/source/revision", "v1 90000");
+    MirrorRun mirror = MirrorRun.start(settings, options);
+    both.awaitEqual("shop/");
+    assertThat(both.target.content())
+        .containsEntry("picsou/mirror/picsou/leases/shop%2F/source/revision", "v1 90000");
 
-      source.put("picsou/mirror/", ahead.formatted("<shop/s"));
-      source.delete("shop/stock");
-      Awaitility.await().until(() -> mirror.progress().outage() != null);
-      assertThat(mirror.progress().outage()).contains("incomplete");
-      assertThat(data(both.target, "")).containsOnlyKeys("shop/stock");
+    source.put("picsou/mirror/", ahead.formatted("<shop/s"));
+    source.delete("shop/stock");
+    Awaitility.await().until(() -> mirror.progress().outage() != null);
+    assertThat(mirror.progress().outage()).contains("incomplete");
+    assertThat(data(both.target, "")).containsOnlyKeys("shop/stock");
 
-      source.put("picsou/mirror/", ahead.formatted("all"));
-      both.awaitEqual("shop/");
-      Awaitility.await().until(() -> !both.target.content().get(CHECKPOINT).endsWith("partial"));
+    source.put("picsou/mirror/", ahead.formatted("all"));
+    both.awaitEqual("shop/");
+    Awaitility.await().until(() -> !both.target.content().get(CHECKPOINT).endsWith("partial"));
 
-      source.put("shop/order/1", "paid");
-      both.awaitEqual("shop/");
-      both.from.wipe();
-      Awaitility.await()
-          .until(() ->
-              mirror.messages().stream().anyMatch(line -> line.contains("has lost its copy")));
-      assertThat(data(both.target, "")).containsOnlyKeys("shop/order/1");
-
-      source.close();
-      source = both.from.client(0);
-      source.put("shop/order/1", "shipped");
-      source.put("picsou/mirror/", ahead.formatted("all"));
-      Awaitility.await().untilAsserted(this::assertEqual);
-    }
+    source.put("shop/order/1", "paid");
+    both.awaitEqual("shop/");
+    both.from.wipe();
+    assertThatThrownBy(mirror::await).hasMessageContaining("Replication has stopped");
+    assertThat(data(both.target, "")).containsOnlyKeys("shop/order/1");
   }
 
   @Test
   void anOrdinaryCatchUpNeedsNoRescueDirectory() throws Exception {
     backUpAndOrder();
-    source.delete("shop/order/4");
+    source.put("shop/order/4", "shipped");
     overtakeAndCompact();
-    MirrorOptions unwritable = new MirrorOptions(backup.resolve("below-a-file"), 0, false, false);
-    assertThat(MirrorRun.sync(settings, unwritable))
-        .anyMatch(line -> line.contains("without a rescue file"));
+    MirrorOptions unwritable = new MirrorOptions(backup.resolve("below-a-file"), 0, false);
+    MirrorRun.sync(settings, unwritable);
     assertEqual();
   }
 
@@ -311,7 +303,7 @@ class RestoredMirrorSourceIT {
     source.delete("shop/order/4");
     overtakeAndCompact();
     MirrorEnd moved = new MirrorEnd(Map.of(EtcdConfig.ENDPOINTS, both.from.startProxy()), Map.of());
-    MirrorRun.sync(new MirrorSettings(moved, settings.target(), "shop/", "shop/", false), fail);
+    MirrorRun.sync(new MirrorSettings(moved, settings.target(), "shop/", "shop/", false), options);
     assertEqual();
   }
 }

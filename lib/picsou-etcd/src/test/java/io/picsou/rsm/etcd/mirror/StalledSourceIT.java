@@ -40,15 +40,18 @@ class StalledSourceIT {
                 SlowDisk.PRODUCTION,
                 login("root"),
                 "--bcrypt-cost=4");
-        EtcdCluster to = EtcdCluster.start(directory.resolve("to"), 1);
+        EtcdCluster to = EtcdCluster.start(directory.resolve("to"), 1, login("root"));
         EtcdClient source = from.client(2);
         EtcdClient target = to.client(0)) {
       from.moveLeaderTo(2);
       Etcdctl.addUser(from, "guest", List.of(), List.of("shop/"));
       Etcdctl.enableAuthentication(from);
+      Etcdctl.enableAuthentication(to);
+      Map<String, String> protectedTarget = new HashMap<>(login("root"));
+      protectedTarget.put(EtcdConfig.ENDPOINTS, to.endpoints());
       Map<String, String> settings = new HashMap<>(login(user));
       settings.put(EtcdConfig.ENDPOINTS, from.endpoints());
-      MirrorEnd standby = new MirrorEnd(Map.of(EtcdConfig.ENDPOINTS, to.endpoints()), Map.of());
+      MirrorEnd standby = new MirrorEnd(protectedTarget, Map.of());
 
       try (MirrorRun mirror =
           MirrorRun.start(

@@ -4,8 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.rsm.etcd.Etcdctl;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.Map;
 import org.awaitility.Awaitility;
 
@@ -16,7 +19,9 @@ final class TwoClusters implements AutoCloseable {
   final EtcdCluster from;
   final EtcdCluster to;
   final EtcdClient source;
-  final EtcdClient target;
+  EtcdClient target;
+
+  private Map<String, String> targetLogin = Map.of();
 
   private TwoClusters(EtcdCluster from, EtcdCluster to) {
     this.from = from;
@@ -38,7 +43,17 @@ final class TwoClusters implements AutoCloseable {
 
   /** Returns settings that mirror a prefix to the same prefix. */
   MirrorSettings below(String prefix) {
-    return MirrorRun.settings(from.endpoints(), to.endpoints(), prefix, prefix);
+    Map<String, String> end = new HashMap<>(targetLogin);
+    end.put(EtcdConfig.ENDPOINTS, to.endpoints());
+    return new MirrorSettings(all().source(), new MirrorEnd(end, Map.of()), prefix, prefix, false);
+  }
+
+  /** Enables authentication in the target. Its client and {@link #below} then log in as root. */
+  void protectTarget() {
+    Etcdctl.enableAuthentication(to);
+    targetLogin = Map.of(EtcdConfig.USER, "root", EtcdConfig.PASSWORD, "secret");
+    target.close();
+    target = new EtcdClient(to.endpoint(0), targetLogin);
   }
 
   /** Returns the keys with a prefix, without the reserved ones. */

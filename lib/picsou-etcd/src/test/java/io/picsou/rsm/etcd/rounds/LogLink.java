@@ -55,11 +55,8 @@ final class LogLink extends Link {
     settings.put(EtcdConfig.STALL_TIMEOUT, "1000");
     settings.put(EtcdConfig.INCLUDE, range.prefix());
     settings.put(EtcdConfig.FOREIGN_KEYS, replaces ? "replace" : "fail");
-    if (proves) {
-      settings.put(EtcdConfig.HISTORY_PROOF, "true");
-      settings.put(EtcdConfig.ON_RESTORE, "fail");
-      settings.put(EtcdConfig.FORWARD_APPLIED, "true");
-    }
+    settings.put(EtcdConfig.ON_RESTORE, proves ? "fail" : "snapshot");
+    settings.put(EtcdConfig.FORWARD_APPLIED, Boolean.toString(proves));
     return EtcdConfig.of(settings);
   }
 

@@ -4,7 +4,6 @@ import io.picsou.pair.internal.check.Precedents.Precedent;
 import io.picsou.pair.internal.model.ConnectCluster;
 import io.picsou.pair.internal.model.ConnectorRole;
 import io.picsou.pair.internal.model.PairLink;
-import io.picsou.rsm.etcd.EtcdConfig;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumMap;
@@ -34,7 +33,6 @@ public record AcceptedSettings(
     Map<String, String> errors,
     boolean validated) {
   private static final String EXACTLY_ONCE = "exactly.once.support";
-  private static final String UNKNOWN_ON_RESTORE = "Unknown setting " + EtcdConfig.ON_RESTORE + ":";
   private static final String ACKS = "producer.override.acks";
   private static final String OVERRIDE = ".override.";
 
@@ -70,10 +68,6 @@ public record AcceptedSettings(
     Optional<Map<String, String>> first = workers.validate(link.name(role), settings);
     Map<String, String> errors = first.orElse(Map.of());
     Set<String> dropped = new TreeSet<>(errors.keySet());
-    // A plugin reports an unknown setting under the name of the most similar one that it knows.
-    if (errors.values().stream().anyMatch(error -> error.startsWith(UNKNOWN_ON_RESTORE))) {
-      dropped.add(EtcdConfig.ON_RESTORE);
-    }
     dropped.retainAll(settings.keySet());
     dropped.removeIf(key -> !isOptional(key) || link.isSetInFile(role, key));
     if (!dropped.isEmpty()) {
@@ -134,10 +128,7 @@ public record AcceptedSettings(
     Map<Tuning, Map<String, String>> candidates = new EnumMap<>(Tuning.class);
     for (Tuning tuning : Tuning.values()) {
       Map<String, String> wanted = tuning.settings(link, role);
-      // A failover must not restart the source of a link that it is about to remove.
-      if (wanted.isEmpty()
-          || (tuning == Tuning.HISTORY_PROOF
-              && precedent.endsWithout(link.name(role), EtcdConfig.HISTORY_PROOF))) {
+      if (wanted.isEmpty()) {
         continue;
       }
       // Without a validation, the connector keeps what its plugin has accepted before.
@@ -168,7 +159,7 @@ public record AcceptedSettings(
   }
 
   private static boolean isOptional(String key) {
-    return key.contains(OVERRIDE) || key.equals(EXACTLY_ONCE) || key.equals(EtcdConfig.ON_RESTORE);
+    return key.contains(OVERRIDE) || key.equals(EXACTLY_ONCE);
   }
 
   public List<Finding> findings(PairLink link, ConnectorRole role) {
@@ -186,14 +177,6 @@ public record AcceptedSettings(
           Finding.warning(
               "%s: with %s=%s, the loss of one broker can lose acknowledged entries. Remove it from the pair file"
                   .formatted(side, ACKS, settings.get(ACKS))));
-    }
-    if (dropped.contains(EtcdConfig.ON_RESTORE)) {
-      findings.add(
-          Finding.warning(
-              side
-                  + ": the workers' plugins are too old to stop replication if etcd is restored or"
-                  + " wiped, so the standby would lose the same data. Upgrade the plugins, and then"
-                  + " run picsou connect start"));
     }
     List<String> required =
         dropped.stream()

@@ -23,13 +23,6 @@ public final class Precedents {
       return connector == null ? Map.of() : connector.settings();
     }
 
-    /**
-     * Whether this is the named connector itself, which lacks a setting and is ended by a failover.
-     */
-    boolean endsWithout(String name, String setting) {
-      return isBinding && connector.name().equals(name) && !settings().containsKey(setting);
-    }
-
     boolean hasFailed() {
       return connector != null && !connector.failures().isEmpty();
     }

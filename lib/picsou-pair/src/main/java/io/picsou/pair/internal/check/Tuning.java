@@ -10,7 +10,6 @@ import io.picsou.pair.internal.model.ConnectorRole;
 import io.picsou.pair.internal.model.PairLink;
 import io.picsou.pair.internal.rest.FailureCause;
 import io.picsou.pair.internal.rest.RegisteredConnector;
-import io.picsou.rsm.etcd.EtcdConfig;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -54,12 +53,7 @@ public enum Tuning {
   CONNECTION_TIMEOUT(null),
 
   /** The sender's validation refuses this on a Byzantine link, and in older plugins. */
-  ACK_QUORUM(null),
-
-  /** Older plugins refuse this, and would produce other entries than their peers. */
-  HISTORY_PROOF(
-      "the standby cannot check that the primary continues its history. Upgrade the plugins, and then"
-          + " run picsou connect start. If a gateway hides their validation, set it in the pair file");
+  ACK_QUORUM(null);
 
   static final String REJECTED =
       "a task has failed with it (to try again, set it in the pair file)";
@@ -102,8 +96,6 @@ public enum Tuning {
               || millis(link, role, CONSUMER_TIMEOUT) <= TIMEOUT_MILLIS;
       case CONNECTION_TIMEOUT -> true;
       case ACK_QUORUM -> role == PICSOU_SINK && link.to().replicas() > 1;
-      case HISTORY_PROOF ->
-          role == ETCD_SOURCE && "fail".equals(link.settings(role).get(EtcdConfig.ON_RESTORE));
     };
   }
 
@@ -122,7 +114,6 @@ public enum Tuning {
               "socket.connection.setup.timeout.ms",
               2_000);
       case ACK_QUORUM -> Map.of(PairLink.ACK_QUORUM, "one");
-      case HISTORY_PROOF -> Map.of(EtcdConfig.HISTORY_PROOF, "true");
     };
   }
 
@@ -203,7 +194,7 @@ public enum Tuning {
 
   /** Whether it is a setting of Kafka's clients, for which validation is no proof. */
   boolean isForClients() {
-    return this != ACK_QUORUM && this != HISTORY_PROOF;
+    return this != ACK_QUORUM;
   }
 
   /** Whether a change of a connector's other settings may make its plugin refuse this default. */

@@ -268,7 +268,7 @@ final class LinkObserver {
   private Connectors.Backlog backlog(PairConnectors sending, long received, ClusterState target) {
     long base = Math.max(target.upstream().baseRevision(), new LinkId(link.id()).baseRevision());
     long revision = SourceFact.revisionOf(received, -base);
-    String onRestore = "";
+    String onRestore = "snapshot";
     boolean wentBack = false;
     if (has(sending, ConnectorRole.ETCD_SOURCE)) {
       long checkpoint = target.checkpoint() == null ? 0 : target.checkpoint().position();
@@ -281,7 +281,7 @@ final class LinkObserver {
       // Every release that records its links asks the workers for this setting.
       onRestore = link.settings(ConnectorRole.ETCD_SOURCE).get(EtcdConfig.ON_RESTORE);
     }
-    return new Connectors.Backlog(received, revision, onRestore.equals("fail"), wentBack);
+    return new Connectors.Backlog(received, revision, !onRestore.equals("snapshot"), wentBack);
   }
 
   /**

@@ -287,6 +287,8 @@ public record PairLink(
     settings.put(EtcdConfig.FORWARD_APPLIED, "true");
     settings.put(EtcdConfig.SNAPSHOT_INTERVAL, SNAPSHOT_INTERVAL_MILLIS);
     settings.put(EtcdConfig.ON_RESTORE, "fail");
+    // During an upgrade, workers with 1.9.0 must produce the same entries as the others.
+    settings.put(EtcdConfig.HISTORY_PROOF, "true");
     for (String setting : List.of(EtcdConfig.INCLUDE, EtcdConfig.EXCLUDE)) {
       if (!scope(setting).isEmpty()) {
         settings.put(setting, scope(setting));

@@ -16,7 +16,6 @@ import io.picsou.pair.internal.model.Side;
 import io.picsou.pair.internal.progress.ProgressOutput;
 import io.picsou.pair.internal.rest.RegisteredConnector;
 import io.picsou.pair.internal.rest.RestSecurity;
-import io.picsou.rsm.etcd.EtcdConfig;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -139,19 +138,6 @@ class WorkerCheckTest {
   }
 
   @Test
-  void warnsOfPluginsThatWouldFollowARestoredSource() throws InterruptedException {
-    unknown = "etcd.on.restore";
-    PairLink link = link(Map.of());
-
-    AcceptedSettings result = AcceptedSettings.negotiate(workers, link, ConnectorRole.ETCD_SOURCE);
-
-    assertThat(result.errors()).isEmpty();
-    assertThat(result.dropped()).containsExactly("etcd.on.restore");
-    assertThat(result.findings(link, ConnectorRole.ETCD_SOURCE).toString())
-        .contains("Upgrade the plugins");
-  }
-
-  @Test
   void topicsAreCompressedOnlyIfTheWorkersProveThatTheyLoadZstd() throws InterruptedException {
     assertThat(compression(Map.of())).isEqualTo("zstd");
     assertThat(compression(Map.of(PairLink.POLL_RECORDS, "5000"))).isNull();
@@ -185,20 +171,6 @@ class WorkerCheckTest {
     assertThat(quorum(Map.of(PairLink.ACK_QUORUM, "standard"))).isEqualTo("standard");
     unknown = PairLink.ACK_QUORUM;
     assertThat(quorum(Map.of())).isNull();
-  }
-
-  private String proof(Map<String, String> file) throws InterruptedException {
-    return AcceptedSettings.negotiate(workers, link(file), ConnectorRole.ETCD_SOURCE)
-        .settings()
-        .get(EtcdConfig.HISTORY_PROOF);
-  }
-
-  @Test
-  void sourcesProveTheirHistoryUnlessTheFileOrThePluginObjects() throws InterruptedException {
-    assertThat(proof(Map.of())).isEqualTo("true");
-    assertThat(proof(Map.of(EtcdConfig.ON_RESTORE, "snapshot"))).isNull();
-    unknown = EtcdConfig.HISTORY_PROOF;
-    assertThat(proof(Map.of())).isNull();
   }
 
   @Test

@@ -5,15 +5,12 @@ import io.picsou.rsm.etcd.internal.client.HistoryUnavailableException;
 import io.picsou.rsm.etcd.internal.watch.Connection;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Proves that the captured keys are still those that were delivered, when a compaction or a restore
  * has removed revisions of other keys, such as heartbeats. Not thread-safe.
  */
 final class IdleKeys {
-  private static final Logger LOG = LoggerFactory.getLogger(IdleKeys.class);
 
   private final Connection connection;
   private final KeyIntervals keys;
@@ -36,6 +33,7 @@ final class IdleKeys {
             && position != null
             && position.clusterId() != null
             && position.snapshot() == null
+            && !stored.isOutdated(keys, position.lastChange())
             && lastChange(position) <= stored.revision()
             && stored.revision() <= position.completed();
     this.digest = applies ? stored : null;
@@ -68,7 +66,10 @@ final class IdleKeys {
       if (result == null) {
         return true;
       }
-      digest = digest != null && digest.hash() == result.hash() ? digest : result;
+      digest =
+          digest != null && digest.hash() == result.hash()
+              ? new KeyDigest(digest.revision(), result.hash(), result.basis())
+              : result;
       computed = true;
     } catch (StatusRuntimeException e) {
       // The watch does not depend on the digest, and a later call starts again.
@@ -94,8 +95,7 @@ final class IdleKeys {
    * Returns where a new watch must start. That is before the position if a restore has lost only
    * revisions of other keys, because etcd uses their numbers again.
    *
-   * @throws HistoryUnavailableException if the keys contradict a digest that this stream has
-   *     computed, and no revision has it
+   * @throws HistoryUnavailableException if the keys contradict the digest, and no revision has it
    */
   Position resumeFrom(Position position, long clusterRevision) throws InterruptedException {
     scan = null;
@@ -109,19 +109,19 @@ final class IdleKeys {
           && revision <= latest
           && !connection.isCompactedAfter(revision)
           && areSameAt(revision, position)) {
-        digest = new KeyDigest(Math.min(revision, digest.revision()), digest.hash());
+        digest =
+            new KeyDigest(Math.min(revision, digest.revision()), digest.hash(), digest.basis());
         return revision == position.completed() ? position : position.at(revision, Position.WHOLE);
       }
     }
     if (latest == position.completed() && !connection.isCompactedAfter(latest)) {
-      if (computed) {
-        throw HistoryCheck.restored(
-            "its keys at revision " + latest + " are not those that were read");
-      }
-      LOG.warn(
-          "The captured keys at revision {} do not have their stored digest. Unless you have changed the offset or the exclusions, etcd was restored, and the topic lacks changes.",
-          latest);
-      onChange();
+      throw HistoryCheck.restored(
+          "its keys at revision "
+              + latest
+              + " are not those that were read"
+              + (computed
+                  ? ""
+                  : ". If you have only edited the offsets, remove their field digests"));
     }
     return position;
   }

@@ -16,35 +16,54 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Identifies the state of the captured keys at a revision, by their names and revisions. It also
- * covers the selection of keys and the last delivered change, so an outdated digest matches
- * nothing. Immutable.
+ * Identifies the state of the captured keys at a revision, by their names and revisions. Immutable.
+ *
+ * @param basis identifies the selection of keys and the last delivered change, for which alone the
+ *     hash holds. It is 0 in a digest of a release up to 1.9.0
  */
-public record KeyDigest(long revision, long hash) {
-  private static final Pattern FORMAT = Pattern.compile("([1-9][0-9]{0,17}):([0-9a-f]{16})");
+public record KeyDigest(long revision, long hash, int basis) {
+  private static final Pattern FORMAT =
+      Pattern.compile("([1-9][0-9]{0,17}):([0-9a-f]{16})(?::([0-9a-f]{8}))?");
 
   /** Reverses {@link #toString}. Returns null for any other text. */
   public static KeyDigest parse(String text) {
     Matcher form = FORMAT.matcher(text);
     return form.matches()
-        ? new KeyDigest(Long.parseLong(form.group(1)), HexFormat.fromHexDigitsToLong(form.group(2)))
+        ? new KeyDigest(
+            Long.parseLong(form.group(1)),
+            HexFormat.fromHexDigitsToLong(form.group(2)),
+            form.group(3) == null ? 0 : HexFormat.fromHexDigits(form.group(3)))
         : null;
   }
 
   /** The form for source offsets. */
   @Override
   public String toString() {
-    return revision + ":" + HexFormat.of().toHexDigits(hash);
+    return revision
+        + ":"
+        + HexFormat.of().toHexDigits(hash)
+        + (basis == 0 ? "" : ":" + HexFormat.of().toHexDigits(basis));
+  }
+
+  /** Returns whether the digest is known to be of other keys, or to precede the last change. */
+  boolean isOutdated(KeyIntervals keys, ChangeChecksum lastChange) {
+    return basis != 0 && basis != basisOf(keys, lastChange);
+  }
+
+  private static int basisOf(KeyIntervals keys, ChangeChecksum lastChange) {
+    return Hashing.sha256().hashString(keys.digest() + " " + lastChange, UTF_8).asInt() | 1;
   }
 
   /** Computes a digest, one page at a time. Not thread-safe. */
   static final class Scan {
     private final long revision;
+    private final int basis;
     private final Page.Reader pages;
     private final Hasher hasher = Hashing.sha256().newHasher();
 
     Scan(Connection connection, KeyIntervals keys, ChangeChecksum lastChange, long revision) {
       this.revision = revision;
+      this.basis = basisOf(keys, lastChange);
       this.pages =
           new KeyPages(next -> read(connection, next.get()))
               .at(revision, keys, /* keysOnly= */ true);
@@ -70,7 +89,7 @@ public record KeyDigest(long revision, long hash) {
             .putBytes(key.suffix().toByteArray())
             .putLong(key.revision());
       }
-      return page.last() ? new KeyDigest(revision, hasher.hash().asLong()) : null;
+      return page.last() ? new KeyDigest(revision, hasher.hash().asLong(), basis) : null;
     }
   }
 }

@@ -22,9 +22,9 @@ import java.util.List;
  * Detects two-way replication, in which another log is read from the sink's target. Foreign writes
  * to replicated keys are expected only in that case.
  *
- * <p>The sink writes a probe key to the target. Each source task that reads that cluster runs a
- * {@link Responder}, and the first one to see the probe replaces its value with the name of its own
- * log. Not thread-safe.
+ * <p>The sink writes a probe key to the target. Each source task of that cluster that is declared
+ * as two-way runs a {@link Responder}, and the first one to see the probe replaces its value with
+ * the name of its own log. Not thread-safe.
  */
 public final class ReverseLinkProbe {
   /** Follows {@code etcd.applied.prefix} in the probe key. */

@@ -33,7 +33,6 @@ final class LogProof implements AutoCloseable {
   private final ByteString markerKey;
   private final HistoryProver prover;
 
-  /** Null unless the reader has the setting. */
   private final AnchorWriter anchors;
 
   /** Whether an anchor should be written without waiting for the next heartbeat. */
@@ -49,7 +48,6 @@ final class LogProof implements AutoCloseable {
     this.prover =
         new HistoryProver(
             store,
-            config.provesHistory(),
             config.snapshotsEnabled(),
             watch::connection,
             () ->
@@ -58,13 +56,9 @@ final class LogProof implements AutoCloseable {
                     new EtcdMember(config, config.endpoints().get(0)),
                     null,
                     sizeLimit::check));
-    this.anchors =
-        config.provesHistory()
-            ? new AnchorWriter(store, prover, new SecureRandom()::nextInt)
-            : null;
+    this.anchors = new AnchorWriter(store, prover, new SecureRandom()::nextInt);
   }
 
-  /** Returns null if this reader writes no anchors. */
   AnchorWriter anchors() {
     return anchors;
   }
@@ -83,13 +77,13 @@ final class LogProof implements AutoCloseable {
 
   Entry stamp(Entry entry) {
     Entry stamped = prover.stamp(entry);
-    isDue |= anchors != null && anchors.lacksAnchor();
+    isDue |= anchors.lacksAnchor();
     return stamped;
   }
 
   /** Writes an anchor that must precede the next snapshot marker. A failure never stops the log. */
   void writeIfDue() throws InterruptedException {
-    if (!isDue || anchors == null || refused) {
+    if (!isDue || refused) {
       return;
     }
     isDue = false;

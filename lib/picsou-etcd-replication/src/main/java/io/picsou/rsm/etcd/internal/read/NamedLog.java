@@ -112,18 +112,7 @@ final class NamedLog implements AutoCloseable {
     this.copiesAllKeys = config.baseRevision() == 1 || config.leases().equals("true");
     this.snapshotsEnabled = config.snapshotsEnabled();
     this.failsOnRestore = config.failsOnRestore();
-    this.proof =
-        failsOnRestore && config.forwardApplied()
-            ? new LogProof(config, name, watch, sizeLimit)
-            : null;
-    if (proof == null && config.provesHistory()) {
-      LOG.warn(
-          "{} has no effect, so the target cannot detect a rollback of log {}. It needs {}=fail and {}=true",
-          EtcdConfig.HISTORY_PROOF,
-          name,
-          EtcdConfig.ON_RESTORE,
-          EtcdConfig.FORWARD_APPLIED);
-    }
+    this.proof = config.provesHistory() ? new LogProof(config, name, watch, sizeLimit) : null;
     if (failsOnRestore && options.replicas() > 0) {
       this.voteRequests = new KvClient(config, config.getDuration(EtcdConfig.REQUEST_TIMEOUT));
       this.restoreVote =
@@ -171,7 +160,9 @@ final class NamedLog implements AutoCloseable {
   }
 
   void answerProbes() {
-    probeResponder.listen();
+    if (config.isTwoWay()) {
+      probeResponder.listen();
+    }
   }
 
   /** Returns what the log waits for besides the watch, or null. */

@@ -22,6 +22,7 @@ import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
 import io.picsou.rsm.etcd.internal.watch.WatchErrors;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.rsm.etcd.keys.KeyText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -147,6 +148,20 @@ public final class RevisionSequencer {
         operations.add(operation);
         leases.add(KeyLease.of(event.getKv()));
       }
+    }
+    if (reservedWrite != null
+        && !operations.isEmpty()
+        && !config.forwardApplied()
+        && !config.isTwoWay()) {
+      throw RsmException.fatal(
+          ("A sink has written to %s in revision %d of etcd %s, and this source cannot tell whether"
+                  + " to replicate that. In a chain of clusters, or after a promotion, set %s=true. For"
+                  + " two-way replication, set it to false at both sides")
+              .formatted(
+                  KeyText.of(operations.get(0).key()),
+                  revision.revision(),
+                  config.endpoints(),
+                  EtcdConfig.FORWARD_APPLIED));
     }
     if (reservedWrite == null || config.forwardApplied()) {
       List<Header> headers =

@@ -39,6 +39,10 @@ public final class LogRegistration {
 
   private boolean written;
   private boolean ownerDenied;
+
+  /** Whether the prefixes have changed, and no snapshot would copy their existing keys. */
+  private boolean lacksSnapshot;
+
   private long retryAtNanos = System.nanoTime();
 
   /**
@@ -107,6 +111,14 @@ public final class LogRegistration {
             "{}. Log {} has leases only if another source switches them on", e.getMessage(), log);
       }
     }
+    if (lacksSnapshot) {
+      throw RsmException.fatal(
+          ("Log %s has other prefixes than before, and only a snapshot copies their existing"
+                  + " keys. This source may not start one, because the log has several connectors,"
+                  + " or begins after a base revision. Stop all its sources, give them the same"
+                  + " prefixes, request a snapshot as docs/connectors/etcd.md#snapshots describes, and start them again")
+              .formatted(log));
+    }
     RsmException conflict = store.conflict();
     if (written && conflict != null) {
       if (!resuming) {
@@ -139,16 +151,14 @@ public final class LogRegistration {
       request = SnapshotMarker.BEGIN_WITH_LEASES;
     } else if (changesKeys && mayCopyAddedKeys(owner)) {
       request = SnapshotMarker.request(SnapshotMarker.shiftIn(state.markerValue()));
+    } else if (changesKeys && (state.markerValue().isEmpty() || state.marker() != null)) {
+      lacksSnapshot = true;
+      return true;
     }
     try {
       if ((value != null || owner != null) && !store.register(state, value, request, owner)) {
         state = null;
         return false;
-      }
-      if (changesKeys && request == null) {
-        LOG.warn(
-            "Log {} has other prefixes now. Their existing keys are copied only by a snapshot, so request one once all its sources have these prefixes",
-            log);
       }
     } catch (RsmException e) {
       if (owner == null || !Requests.isDenied(e)) {

@@ -43,7 +43,7 @@ public final class HistoryProver implements AutoCloseable {
 
   private final TimelineStore store;
   private final ByteString anchorKey;
-  private final boolean enabled;
+
   private final boolean hasSnapshots;
   private final LongSupplier connection;
   private final Supplier<RevisionWatch> watches;
@@ -69,21 +69,18 @@ public final class HistoryProver implements AutoCloseable {
   /**
    * Creates a prover without contacting etcd.
    *
-   * @param enabled if false, it sends no request until it reads another replica's first anchor.
-   *     That keeps the later entries equal while the replicas get the setting one after the other
    * @param hasSnapshots whether a snapshot can follow if the digest cannot be computed
    * @param connection returns a number that changes whenever the reader's watch has failed
    * @param watches opens another watch of all keys
    */
   public HistoryProver(
       TimelineStore store,
-      boolean enabled,
       boolean hasSnapshots,
       LongSupplier connection,
       Supplier<RevisionWatch> watches) {
     this.store = store;
     this.anchorKey = store.keys().timeline();
-    this.enabled = enabled;
+
     this.hasSnapshots = hasSnapshots;
     this.connection = connection;
     this.watches = watches;
@@ -111,7 +108,7 @@ public final class HistoryProver implements AutoCloseable {
     if (before == null || before.revision() != number - 1 || before.shift() != shift) {
       before = new Position(connection.getAsLong(), shift, number - 1, null, 0, number - 1);
       hasNoAnchor = false;
-      if (enabled && !isOrigin) {
+      if (!isOrigin) {
         before = recompute(before);
         position = before;
       }
@@ -192,7 +189,7 @@ public final class HistoryProver implements AutoCloseable {
     Timeline timeline = prepared.timeline();
     boolean isUnanchored = hasNoAnchor && preparedAnchor == null;
     if (preparedAnchor != null) {
-      hasNoAnchor = enabled && preparedAnchor.getVersion() == 0;
+      hasNoAnchor = preparedAnchor.getVersion() == 0;
     }
     if (timeline == null) {
       position = prepared;

@@ -21,6 +21,7 @@ import io.picsou.rsm.etcd.internal.lease.SourceFact;
 import io.picsou.rsm.etcd.internal.lease.StoredLeases;
 import io.picsou.rsm.etcd.internal.request.Requests;
 import io.picsou.rsm.etcd.internal.timeline.HistoryGuard;
+import io.picsou.rsm.etcd.keys.KeyInterval;
 import io.picsou.rsm.etcd.keys.KeyIntervals;
 import io.picsou.rsm.etcd.keys.KeyPages;
 import io.picsou.rsm.etcd.keys.KeyText;
@@ -66,6 +67,7 @@ public final class CheckpointedWriter implements AutoCloseable {
   private final BatchSizeLimit batchSize;
   private final KeyPages pages;
   private final ForeignWriteDetector foreignWrites;
+  private final KeyIntervals scope;
   private final ConflictScanCheckpoint scanCheckpoint;
   private final LeaseKeys leaseKeys;
 
@@ -134,6 +136,7 @@ public final class CheckpointedWriter implements AutoCloseable {
     this.leaseKeys = LeaseKeys.of(checkpointKey, config.appliedPrefix());
     this.scanCheckpoint = new ConflictScanCheckpoint(target, scanCheckpointKey);
     this.pages = new KeyPages(next -> target.range("reading keys of the target", next.get()));
+    this.scope = scope;
     this.foreignWrites =
         new ForeignWriteDetector(target, config, pages, checkpointKey, scope, timeout);
   }
@@ -272,13 +275,22 @@ public final class CheckpointedWriter implements AutoCloseable {
 
   /**
    * Returns conditions that fail if another client has written one of the changed keys since the
-   * last {@link #findForeignWrites}. The list is empty, so that the write is unprotected, if
-   * detection has not started or there are more changes than {@link #maxBatchKeys}.
+   * last {@link #findForeignWrites}. The list is empty if detection has not started. More changes
+   * than {@link #maxBatchKeys} are guarded as one range, so a foreign write between their keys
+   * delays them too.
    */
   public List<Compare> noForeignWrite(ChangeSet changes) {
     long checkedRevision = foreignWrites.checkedRevision();
-    if (checkedRevision < 0 || changes.size() > maxBatchKeys()) {
+    if (checkedRevision < 0) {
       return List.of();
+    }
+    if (changes.size() > maxBatchKeys()) {
+      KeyInterval span =
+          new KeyInterval(
+              Collections.min(changes.keys(), KeyInterval.ORDER),
+              KeyInterval.after(Collections.max(changes.keys(), KeyInterval.ORDER)));
+      return unchangedSince(
+          scope.within(span), Math.max(checkedRevision, checkpoint.getModRevision()));
     }
     return changes.keys().stream().map(key -> noForeignWrite(key, checkedRevision)).toList();
   }

@@ -450,10 +450,12 @@ class ChangeStreamModelTest {
   void digestsSurviveTheirStoredForm() {
     Random random = new Random(1);
     for (int i = 0; i < HISTORIES; i++) {
-      KeyDigest digest = new KeyDigest(random.nextLong(1, 1L << 59), random.nextLong());
+      KeyDigest digest =
+          new KeyDigest(random.nextLong(1, 1L << 59), random.nextLong(), random.nextInt());
       String text = digest.toString();
       assertThat(KeyDigest.parse(text)).isEqualTo(digest);
-      assertThat(KeyDigest.parse(text.substring(0, random.nextInt(text.length())))).isNull();
+      assertThat(KeyDigest.parse(text.substring(0, random.nextInt(text.lastIndexOf(':')))))
+          .isNull();
     }
   }
 
@@ -493,7 +495,7 @@ class ChangeStreamModelTest {
     run.idle();
     run.etcd.write(Map.of("a/skipped", "v"));
     run.etcd.compact(run.etcd.revision());
-    run.stored = run.stored.at(run.etcd.revision(), Position.WHOLE);
+    run.stored = new Position(null, run.etcd.revision(), Position.WHOLE, null, null);
     run.restart();
     run.etcd.write(Map.of("a/later", "v"));
     run.catchUp();
@@ -524,6 +526,26 @@ class ChangeStreamModelTest {
     ChangeChecksum last = ChangeChecksum.of(etcd.events(2).get(0).getKv());
 
     assertThat(new KeyDigest.Scan(etcd, KeyIntervals.ofPrefixes(List.of(prefix)), last, 2).next())
-        .hasToString("2:c9ea2875ce20ee43");
+        .asString()
+        .startsWith("2:c9ea2875ce20ee43:");
+    assertThat(
+            KeyDigest.parse("2:c9ea2875ce20ee43")
+                .isOutdated(KeyIntervals.ofPrefixes(List.of(prefix)), last))
+        .isFalse();
+  }
+
+  @Test
+  void aRestartedCaptureFailsIfItsKeysContradictTheStoredDigest() throws InterruptedException {
+    Run run = new Run(1, SnapshotMode.INITIAL);
+    run.heartbeats(5);
+    run.idle();
+    run.etcd.restore(run.etcd.revision() - 3, true);
+    run.etcd.write(Map.of("a/new", "after the restore"));
+    run.heartbeats(2);
+    run.etcd.compact(run.etcd.revision());
+    run.heartbeats(5);
+    run.restart();
+
+    assertThatThrownBy(run::catchUp).hasMessageContaining("restored");
   }
 }

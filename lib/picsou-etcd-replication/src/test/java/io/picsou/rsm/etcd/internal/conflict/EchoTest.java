@@ -39,7 +39,11 @@ class EchoTest {
                 Stream.of(put("k", "1"), delete("l"), put("skipped/k", "2")))
             .map(EchoTest::event)
             .toList();
-    EtcdConfig config = ReaderRun.config("a:1", settings);
+    EtcdConfig config =
+        ReaderRun.config(
+            "a:1",
+            Stream.concat(Stream.of(EtcdConfig.FORWARD_APPLIED, "false"), Stream.of(settings))
+                .toArray(String[]::new));
     return new RevisionSequencer(config, log, EtcdOffset.START).next(new RevisionEvents(2, events));
   }
 

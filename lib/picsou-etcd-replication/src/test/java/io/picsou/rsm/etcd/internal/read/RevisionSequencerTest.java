@@ -66,9 +66,12 @@ class RevisionSequencerTest {
   }
 
   @Test
-  void whatAnApplierWroteIsEmptyUnlessForwarded() {
+  void whatASinkWroteIsForwardedOrOmittedOnlyAsDeclared() {
     RevisionEvents applied = revision(2, "a", "picsou/applied/x");
-    assertThat(keys(log(0).next(applied))).isEmpty();
+    assertThatThrownBy(() -> log(0).next(applied))
+        .hasMessageContaining("set etcd.forward.applied=true");
+    assertThat(keys(log(0, "etcd.exclude.prefixes", "a").next(applied))).isEmpty();
+    assertThat(keys(log(0, "etcd.forward.applied", "false").next(applied))).isEmpty();
     assertThat(keys(log(0, "etcd.forward.applied", "true").next(applied))).containsExactly("a");
     assertThat(keys(log(0, "etcd.applied.prefix", "other/").next(applied))).hasSize(2);
   }

@@ -83,6 +83,7 @@ record BumpedRange(EtcdClient client, String endpoints, String prefix) {
               records + "key/" + leased(i),
               "v1 lease=%d created=%d".formatted(1 + i % LEASES, 100_000 - i)));
     }
+    puts.add(putOp(records + "source/revision", "v1 1"));
     puts.add(putOp(records + "ttl/0000000000000001", "v1 1:3600,2:3601,3:3602"));
     Lists.partition(puts, 2 * Math.min(60, 1_000_000 / valueBytes)).forEach(client::txn);
   }

@@ -1,6 +1,7 @@
 package io.picsou.rsm.etcd.internal.promotion;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
@@ -196,8 +197,8 @@ class PromotionIT {
       pair.sync();
       pair.stop();
       pair.target.deletePrefix(pair.records());
-      assertThat(Pair.readiness(pair.standby(0)))
-          .anyMatch(line -> line.startsWith("Leases are not replicated"));
+      assertThatThrownBy(() -> Pair.readiness(pair.standby(0)))
+          .hasMessageContaining("--skip leases");
       pair.start();
       pair.promote();
       assertThat(ttlOf(pair.target, "key")).isEqualTo(600);
@@ -279,9 +280,11 @@ class PromotionIT {
       pair.start();
       pair.sync();
       pair.stop();
-      assertThat(Pair.prepareClients(pair.standby(1_000_000_000_123L), pair.output::add)).isFalse();
-      assertThat(pair.output)
-          .anyMatch(line -> line.contains("--bump-revision 2000000000000 --mark-compacted"));
+      assertThatThrownBy(
+              () -> Pair.prepareClients(pair.standby(1_000_000_000_123L), pair.output::add))
+          .hasMessageContaining("--bump-revision 2000000000000 --mark-compacted");
+      assertThat(ttlOf(pair.target, "key")).isZero();
+      Pair.prepareClients(pair.standby(1_000_000_000_123L), pair.output::add, Skip.REVISION);
       assertThat(ttlOf(pair.target, "key")).isEqualTo(600);
     }
   }
