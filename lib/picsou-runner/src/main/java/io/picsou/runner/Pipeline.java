@@ -111,7 +111,9 @@ public final class Pipeline implements AutoCloseable {
           if (links.containsKey(source.name()) && checked.topics().contains(source.ownTopic())) {
             links
                 .get(source.name())
-                .continueCopy(last -> copy.fingerprint(plugin.taskSettings(), last));
+                .continueCopy(
+                    last -> copy.fingerprint(plugin.taskSettings(), last),
+                    last -> copy.tail(plugin.taskSettings(), last));
           }
         }
       }

@@ -29,8 +29,16 @@ public final class FileSinkConnector extends AbstractSinkConnector implements Co
 
   @Override
   public String fingerprint(Map<String, String> settings, long last) {
-    AbstractConfig config = SETTINGS.parse(RsmReplicas.resolve(settings, 0));
-    return new FileConfig(config).fingerprint(last).toString();
+    return copy(settings).fingerprint(last).toString();
+  }
+
+  @Override
+  public String tail(Map<String, String> settings, long last) {
+    return copy(settings).tail(last).toString();
+  }
+
+  private static FileConfig copy(Map<String, String> settings) {
+    return new FileConfig(SETTINGS.parse(RsmReplicas.resolve(settings, 0)));
   }
 
   @Override

@@ -9,6 +9,7 @@ import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.connect.source.internal.records.OffsetLink;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.core.vouch.LogTail;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.internal.metrics.MetricRegistration;
 import io.picsou.transport.internal.metrics.PositionMetrics;
@@ -57,6 +58,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
   private final long maxOutstanding;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private LongFunction<String> copyFingerprint = last -> LogFingerprint.UNKNOWN.toString();
+  private LongFunction<String> copyTail = last -> LogTail.NONE.toString();
   private LinkConfig link;
   private long startedNanos;
   private long delivered;
@@ -121,8 +123,9 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
   }
 
   @Override
-  public void continueCopy(LongFunction<String> fingerprint) {
+  public void continueCopy(LongFunction<String> fingerprint, LongFunction<String> tail) {
     copyFingerprint = fingerprint;
+    copyTail = tail;
   }
 
   /**
@@ -223,7 +226,8 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
     if (receiver == null) {
       try {
         LogFingerprint copy = LogFingerprint.parse(copyFingerprint.apply(delivered));
-        Receiver opened = opener.open(link, delivered, copy);
+        Receiver opened =
+            opener.open(link, delivered, copy, LogTail.parse(copyTail.apply(delivered)));
         linkMetrics = WorkerMetrics.register(SourceTaskContext.class, context, opened.metrics());
         receiver = opened;
         if (stopped.getCount() == 0) {

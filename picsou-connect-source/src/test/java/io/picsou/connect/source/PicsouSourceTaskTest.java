@@ -213,7 +213,8 @@ class PicsouSourceTaskTest {
 
   @Test
   void waitsWhileTooManyEntriesAreInFlight() throws Exception {
-    PicsouSourceTask task = new PicsouSourceTask((link, after, copy) -> receiver, now::get, 3);
+    PicsouSourceTask task =
+        new PicsouSourceTask((link, after, copy, tail) -> receiver, now::get, 3);
     start(task, new StoredOffsets(), Map.of("poll.max.records", "1"));
     receiver.arriving.add(run(1, 3));
     receiver.arriving.add(run(4, 4));
@@ -241,7 +242,7 @@ class PicsouSourceTaskTest {
   void waitsForAnAddressInUseButNotForEver() {
     PicsouSourceTask task =
         new PicsouSourceTask(
-            (link, after, copy) -> {
+            (link, after, copy, tail) -> {
               throw new UncheckedIOException(new IOException("address in use"));
             },
             now::get,
@@ -303,7 +304,7 @@ class PicsouSourceTaskTest {
   private PicsouSourceTask started(StoredOffsets stored, Map<String, String> extra) {
     PicsouSourceTask task =
         new PicsouSourceTask(
-            (link, after, copy) -> {
+            (link, after, copy, tail) -> {
               openedAt.add(after);
               return receiver;
             },

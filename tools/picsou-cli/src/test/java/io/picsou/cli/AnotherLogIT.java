@@ -15,10 +15,13 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Two logs have the same link ID and address, and each meets the receiver of the other one. */
 @Tag("slow")
@@ -28,6 +31,7 @@ class AnotherLogIT {
   private final int port = LocalPorts.next(1).get(0);
 
   @TempDir private Path directory;
+  private Map<String, String> copySettings = Map.of();
 
   @BeforeEach
   void copyBothLogs() throws IOException {
@@ -90,6 +94,53 @@ class AnotherLogIT {
     assertThat(directory.resolve("short.copy")).hasSameBinaryContentAs(directory.resolve("short"));
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "lines, 0, true",
+    "lines, 0, false",
+    "lines, 4000, true",
+    "records, 0, true",
+    "records, 4000, true"
+  })
+  void aLogThatOnlyBeginsAlikeDoesNotContinueTheCopy(
+      String format, String segmentBytes, boolean restartsReceiver) throws IOException {
+    copySettings = Map.of("file.format", format, "file.segment.bytes", segmentBytes);
+    Path log = directory.resolve("restored");
+    String beginning = "shared\n".repeat(2_000);
+    Files.writeString(log, beginning + "lost\n".repeat(100));
+    Pipeline receiver = receiver("restored");
+    try {
+      sendWithoutOffsets(
+          sender -> await().atMost(TIMEOUT).until(() -> sender.transferredEntries() == 2_100));
+      if (restartsReceiver) {
+        receiver.close();
+        receiver = receiver("restored");
+      }
+      long before = receiver.transferredEntries();
+
+      Files.writeString(log, beginning + "other\n".repeat(200));
+      sendWithoutOffsets(sender -> {
+        await().atMost(TIMEOUT).until(() -> !sender.refusals().isEmpty());
+        assertThat(sender.refusals().get("sender"))
+            .contains("Entry 2085 of this sender's log differs");
+      });
+      assertThat(receiver.transferredEntries()).isEqualTo(before);
+
+      Files.writeString(log, beginning + "lost\n".repeat(100) + "new\n");
+      sendWithoutOffsets(
+          sender -> await().atMost(TIMEOUT).until(() -> sender.transferredEntries() == 2_101));
+    } finally {
+      receiver.close();
+    }
+  }
+
+  private void sendWithoutOffsets(Consumer<Pipeline> test) throws IOException {
+    Files.deleteIfExists(directory.resolve("restored.sender"));
+    try (Pipeline sender = sender("restored")) {
+      test.accept(sender);
+    }
+  }
+
   private static void assertIsRefused(Pipeline sender) {
     await().atMost(TIMEOUT).until(() -> !sender.refusals().isEmpty());
     assertThat(sender.refusals().get("sender")).contains("differs in entry 1");
@@ -117,10 +168,12 @@ class AnotherLogIT {
   }
 
   private Pipeline receiver(String log) {
+    Map<String, String> copy = new HashMap<>(file(log + ".copy"));
+    copy.putAll(copySettings);
     return start(
         log + ".receiver",
         connector("receiver", "PicsouSource", link(), Map.of("topic", "b")),
-        connector("writer", "FileSink", file(log + ".copy"), Map.of("topics", "b")));
+        connector("writer", "FileSink", copy, Map.of("topics", "b")));
   }
 
   private Pipeline start(String offsets, ConnectorFile... connectors) {

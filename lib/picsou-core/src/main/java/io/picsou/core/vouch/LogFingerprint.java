@@ -135,6 +135,20 @@ public final class LogFingerprint {
     return EntryHeaders.toText(toBytes());
   }
 
+  /** Adds the key and the payload of an entry to a checksum. */
+  static void add(Entry entry, CRC32 checksum) {
+    add(entry.key(), checksum);
+    add(entry.payload(), checksum);
+  }
+
+  private static void add(byte[] field, CRC32 checksum) {
+    int length = field == null ? -1 : field.length;
+    checksum.update(ByteBuffer.allocate(Integer.BYTES).putInt(length).flip());
+    if (field != null) {
+      checksum.update(field);
+    }
+  }
+
   /** Computes a fingerprint from the beginning of a log. Not thread-safe. */
   public static final class Builder {
     private final CRC32 checksum = new CRC32();
@@ -151,8 +165,7 @@ public final class LogFingerprint {
         return false;
       }
       for (Entry entry : next.entries()) {
-        add(entry.key());
-        add(entry.payload());
+        LogFingerprint.add(entry, checksum);
         if (++entries == due) {
           int[] longer = Arrays.copyOf(built.checksums, built.length() + 1);
           longer[built.length()] = (int) checksum.getValue();
@@ -161,14 +174,6 @@ public final class LogFingerprint {
         }
       }
       return due != Long.MAX_VALUE;
-    }
-
-    private void add(byte[] field) {
-      int length = field == null ? -1 : field.length;
-      checksum.update(ByteBuffer.allocate(Integer.BYTES).putInt(length).flip());
-      if (field != null) {
-        checksum.update(field);
-      }
     }
 
     public LogFingerprint build() {

@@ -1,12 +1,16 @@
 package io.picsou.rsm.file;
 
 import io.picsou.core.entry.Frame;
+import io.picsou.core.vouch.LogTail;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.internal.FileChecksum;
+import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.NavigableSet;
+import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -56,6 +60,39 @@ final class DuplicateCheck {
       throw new RsmException(
           "cannot compare entry %d with %s: %s".formatted(run.first(), path, e), true, e);
     }
+  }
+
+  /** Reads the last entries of a copy that reaches at least this one. */
+  LogTail tail(long reached) throws IOException {
+    long last = reached;
+    long end = 0;
+    if (format == FileFormat.LINES) {
+      // Only the checkpoint says which lines the last ones are.
+      Path file =
+          Files.isDirectory(path)
+              ? Segments.file(
+                  path, Objects.requireNonNullElse(Segments.bases(path).floor(Long.MAX_VALUE), 1L))
+              : path;
+      FileOffset saved = StoredOffset.load(LogCheckpoint.file(file)).orElse(null);
+      try (FileChannel channel = FileChannel.open(file)) {
+        if (saved == null || !FileChecksum.matches(channel, format, saved)) {
+          return LogTail.NONE;
+        }
+      }
+      last = saved.sequence();
+      end = saved.position();
+    }
+    LogTail tail = LogTail.NONE;
+    for (long next = Math.max(1, last - LogTail.MAX_ENTRIES + 1); next <= last; ) {
+      block = read(next, last, end, /* searches= */ true);
+      if (block == null || block.entries().first() > last) {
+        break;
+      }
+      Frame entries = block.entries();
+      tail = tail.append(entries.slice(entries.first(), Math.min(last, entries.last())));
+      next = entries.last() + 1;
+    }
+    return tail;
   }
 
   private void compare(Frame run, long last, long end, boolean searches) throws IOException {

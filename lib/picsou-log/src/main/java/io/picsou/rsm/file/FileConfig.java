@@ -1,6 +1,7 @@
 package io.picsou.rsm.file;
 
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.core.vouch.LogTail;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.internal.FileOffset;
@@ -175,6 +176,18 @@ public final class FileConfig {
       return reader.fingerprint();
     } catch (IOException | RsmException e) {
       return LogFingerprint.UNKNOWN;
+    }
+  }
+
+  /**
+   * Returns the last entries of a copy that reaches at least this one. There are none if it cannot
+   * be read.
+   */
+  public LogTail tail(long last) {
+    try {
+      return last == 0 ? LogTail.NONE : new DuplicateCheck(path(), format()).tail(last);
+    } catch (IOException | RsmException e) {
+      return LogTail.NONE; // The sink reports what is wrong with its file.
     }
   }
 

@@ -7,6 +7,7 @@ import io.picsou.core.protocol.ReceiverCounters;
 import io.picsou.core.protocol.ReceiverProtocol;
 import io.picsou.core.protocol.internal.Dispute;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.core.vouch.LogTail;
 import io.picsou.transport.EndpointOptions;
 import io.picsou.transport.NetworkCounters;
 import io.picsou.transport.internal.handshake.EndpointIdentity;
@@ -38,6 +39,7 @@ public class ReceiverEndpoint implements AutoCloseable {
   private final MetricRegistration jmxRegistration;
   private final Backlog backlog;
   private final int port;
+  private final boolean votes;
   private final FrameQueue deliveries = new FrameQueue(DELIVERY_BYTES);
   private final AtomicLong durable = new AtomicLong();
   private volatile long delivered;
@@ -51,27 +53,40 @@ public class ReceiverEndpoint implements AutoCloseable {
 
   /** Exists for the deprecated subclass. Use {@link #open(Link, int, EndpointOptions, long)}. */
   protected ReceiverEndpoint(Link link, int replica, EndpointOptions options, long delivered) {
-    this(link, replica, options, delivered, LogFingerprint.UNKNOWN);
+    this(link, replica, options, delivered, LogFingerprint.UNKNOWN, LogTail.NONE);
   }
 
   /** Exists for the deprecated subclass. */
   protected ReceiverEndpoint(
       Link link, int replica, EndpointOptions options, ReceiverProtocol core) {
-    this(EndpointIdentity.of(link, Peer.receiver(replica), options), core, LogFingerprint.UNKNOWN);
+    this(
+        EndpointIdentity.of(link, Peer.receiver(replica), options),
+        core,
+        LogFingerprint.UNKNOWN,
+        LogTail.NONE);
   }
 
   private ReceiverEndpoint(
-      Link link, int replica, EndpointOptions options, long delivered, LogFingerprint copy) {
+      Link link,
+      int replica,
+      EndpointOptions options,
+      long delivered,
+      LogFingerprint copy,
+      LogTail tail) {
     this(
         EndpointIdentity.of(link, Peer.receiver(replica), options),
         options.strategy().receiver(link, replica, options.link(), delivered),
-        copy);
+        copy,
+        tail);
   }
 
-  private ReceiverEndpoint(EndpointIdentity identity, ReceiverProtocol core, LogFingerprint copy) {
+  private ReceiverEndpoint(
+      EndpointIdentity identity, ReceiverProtocol core, LogFingerprint copy, LogTail tail) {
     this.core = core;
     this.loop = new EndpointLoop(identity, core);
     loop.network().admission().continueCopy(copy);
+    loop.network().deliveredTail().continueCopy(tail);
+    this.votes = identity.link().sending().thresholds().r() > 0;
     this.delivered = core.delivered();
     this.durable.set(delivered);
     this.backlog = new Backlog(delivered);
@@ -98,10 +113,16 @@ public class ReceiverEndpoint implements AutoCloseable {
    * start, because they would take its acknowledgments for their own entries.
    *
    * @param copy the fingerprint of the entries up to {@code delivered}
+   * @param tail the last entries of the copy
    */
   public static ReceiverEndpoint open(
-      Link link, int replica, EndpointOptions options, long delivered, LogFingerprint copy) {
-    return new ReceiverEndpoint(link, replica, options, delivered, copy);
+      Link link,
+      int replica,
+      EndpointOptions options,
+      long delivered,
+      LogFingerprint copy,
+      LogTail tail) {
+    return new ReceiverEndpoint(link, replica, options, delivered, copy, tail);
   }
 
   /**
@@ -297,6 +318,11 @@ public class ReceiverEndpoint implements AutoCloseable {
           break;
         }
         ready.add(next);
+        if (!votes) {
+          // A vote compares later senders with the delivered entries, and outvotes one that
+          // differs.
+          loop.network().deliveredTail().onDelivered(next);
+        }
         left -= next.sizeBytes();
         deliveredBytes += next.sizeBytes();
       }

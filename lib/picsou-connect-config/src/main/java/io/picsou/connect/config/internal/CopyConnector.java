@@ -9,4 +9,10 @@ public interface CopyConnector {
    * It is that of an empty log if the copy cannot be read.
    */
   String fingerprint(Map<String, String> settings, long last);
+
+  /**
+   * Returns the last entries of a copy that reaches at least this one, as text. There are none if
+   * it cannot be read.
+   */
+  String tail(Map<String, String> settings, long last);
 }

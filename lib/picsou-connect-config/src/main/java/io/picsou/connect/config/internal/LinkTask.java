@@ -32,8 +32,9 @@ public interface LinkTask {
    * Tells a receiver which log it has delivered before its start. Call this before the task starts.
    *
    * @param fingerprint returns the result of {@link CopyConnector#fingerprint} for an entry
+   * @param tail returns that of {@link CopyConnector#tail}
    */
-  default void continueCopy(LongFunction<String> fingerprint) {}
+  default void continueCopy(LongFunction<String> fingerprint, LongFunction<String> tail) {}
 
   /** Returns why a sender's acknowledgments do not count, or null. Any thread may call this. */
   default String logRefusal() {

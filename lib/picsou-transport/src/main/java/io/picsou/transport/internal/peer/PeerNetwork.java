@@ -15,6 +15,7 @@ import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
 import io.picsou.core.protocol.internal.MultipathSender;
 import io.picsou.core.strategy.Strategy;
+import io.picsou.core.vouch.LogTail;
 import io.picsou.transport.NetworkCounters;
 import io.picsou.transport.Wire;
 import io.picsou.transport.internal.address.Destination;
@@ -101,10 +102,14 @@ public final class PeerNetwork {
   private final LinkCompression compression;
   private final SenderAdmission admission;
 
-  /** Only a sender uses this. */
+  /** Only a sender uses these two. */
   private final EndDeclaration ownEnd = new EndDeclaration(remotes.values());
 
-  /** Only a receiver uses this. */
+  private final CopyTails copyTails;
+
+  /** Only a receiver uses these two. */
+  private final DeliveredTail deliveredTail = new DeliveredTail();
+
   private final DeclaredEnds declaredEnds;
 
   private ConnectionAcceptor acceptor;
@@ -149,6 +154,7 @@ public final class PeerNetwork {
             identity.link().sending(),
             identity.options().strategy() == Strategy.OST,
             this::answerEnd);
+    this.copyTails = new CopyTails(identity.link());
     this.driver = driver;
     this.listener = listener;
     OutboxPool pool = new OutboxPool(identity.options().link().sendWindowBytes());
@@ -244,6 +250,7 @@ public final class PeerNetwork {
     connections++;
     if (identity.self().side() == Side.SENDING) {
       ownEnd.onConnected(remote);
+      copyTails.onConnected(remote.peer().replica(), hello);
     } else if (remote.peer().side() == Side.SENDING) {
       declaredEnds.onConnected(remote.peer().replica());
     }
@@ -257,6 +264,7 @@ public final class PeerNetwork {
     remote.disconnected(reason, misconfigured, nowNanos);
     if (wasConnected) {
       admission.onDisconnected(remote.peer(), nowNanos);
+      copyTails.onDisconnected(remote.peer().replica());
       propagateStripeVersion(remote, nowNanos);
       listener.disconnected(remote.peer(), nowNanos);
     }
@@ -265,7 +273,19 @@ public final class PeerNetwork {
   /** Returns the batch with which a receiver answers the hello of a caller. */
   Wire.Batch helloReply() {
     Wire.Hello.Builder hello = identity.hello().toBuilder().setStripeVersion(stripeVersion);
+    if (admission.required().length() > 0) {
+      LogTail tail = deliveredTail.get();
+      hello.setTailFirst(tail.first()).addAllTail(tail.checksums());
+    }
     return admission.withFingerprint(Wire.Batch.newBuilder().setHello(hello).build());
+  }
+
+  public CopyTails copyTails() {
+    return copyTails;
+  }
+
+  public DeliveredTail deliveredTail() {
+    return deliveredTail;
   }
 
   public EndDeclaration ownEnd() {

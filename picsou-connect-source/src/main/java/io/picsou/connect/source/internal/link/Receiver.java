@@ -2,6 +2,7 @@ package io.picsou.connect.source.internal.link;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.core.vouch.LogTail;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.metrics.MetricGroup;
@@ -15,7 +16,7 @@ public interface Receiver extends AutoCloseable {
   /** Opens a receiver. */
   @FunctionalInterface
   interface Opener {
-    Receiver open(LinkConfig config, long delivered, LogFingerprint copy);
+    Receiver open(LinkConfig config, long delivered, LogFingerprint copy, LogTail tail);
   }
 
   Frame poll(Duration timeout) throws InterruptedException;
@@ -54,9 +55,10 @@ public interface Receiver extends AutoCloseable {
   void close();
 
   /** Opens a real endpoint. */
-  static Receiver open(LinkConfig config, long delivered, LogFingerprint copy) {
+  static Receiver open(LinkConfig config, long delivered, LogFingerprint copy, LogTail tail) {
     ReceiverEndpoint endpoint =
-        ReceiverEndpoint.open(config.link(), config.replica(), config.options(), delivered, copy);
+        ReceiverEndpoint.open(
+            config.link(), config.replica(), config.options(), delivered, copy, tail);
     return new Receiver() {
       @Override
       public Frame poll(Duration timeout) throws InterruptedException {
