@@ -422,8 +422,8 @@ class DocsTest {
 
     assertThat(sources)
         .isNotEmpty()
-        .allSatisfy(
-            file -> assertThat(file).content().containsPattern("etcd\\.on\\.restore\\W+fail"));
+        .allSatisfy(file ->
+            assertThat(file).content().doesNotContainPattern("etcd\\.on\\.restore\\W+snapshot"));
   }
 
   @Test

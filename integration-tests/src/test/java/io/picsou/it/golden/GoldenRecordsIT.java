@@ -86,7 +86,7 @@ class GoldenRecordsIT {
     try (EtcdCluster cluster = EtcdCluster.start(directory, 1);
         EtcdClient etcd = cluster.client(0)) {
       Map<String, String> settings =
-          Tasks.with(Samples.ETCD_LOG, "etcd.endpoints", cluster.endpoint(0));
+          Tasks.with(Samples.ETCD_SOURCE, "etcd.endpoints", cluster.endpoint(0));
       Samples.writeFirstRevisions(etcd);
       while (etcd.revision() < revision - 1) {
         etcd.put("filler", "");

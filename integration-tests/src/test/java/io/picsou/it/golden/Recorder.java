@@ -164,7 +164,7 @@ public final class Recorder {
 
   /** A paced snapshot of two chunks, whose keys the target already has. */
   private static void paced(Cluster a, Cluster b) {
-    Map<String, String> settings = Tasks.with(Samples.ETCD_LOG, "etcd.endpoints", a.endpoint);
+    Map<String, String> settings = Tasks.with(Samples.ETCD_SOURCE, "etcd.endpoints", a.endpoint);
     String marker = "picsou/applied/snapshot/a";
     a.etcd.put("/shop/a", "x".repeat(100_000));
     a.etcd.put("/shop/b", "x".repeat(100_000));
@@ -293,7 +293,7 @@ public final class Recorder {
 
   /** A source that stores its database size, and whose heartbeats are turned off. */
   private void quiet(Cluster a, Cluster b) throws IOException {
-    Map<String, String> settings = Tasks.with(Samples.ETCD_LOG, "etcd.endpoints", a.endpoint);
+    Map<String, String> settings = Tasks.with(Samples.ETCD_SOURCE, "etcd.endpoints", a.endpoint);
     settings.put("etcd.heartbeat.interval.ms", "1000");
     settings.put("etcd.exclude.prefixes", "filler");
     Samples.writeFirstRevisions(a.etcd);
@@ -402,7 +402,7 @@ public final class Recorder {
 
   /** A log with a lease and a gap is applied to a target with a foreign key, which is promoted. */
   private void connectors(Cluster a, Cluster b) throws IOException {
-    Map<String, String> settings = Tasks.with(Samples.ETCD_LOG, "etcd.endpoints", a.endpoint);
+    Map<String, String> settings = Tasks.with(Samples.ETCD_SOURCE, "etcd.endpoints", a.endpoint);
     Samples.writeFirstRevisions(a.etcd);
     List<StoredRecord> log = new ArrayList<>();
     try (Tasks.Source source = new Tasks.Source(new EtcdSourceTask(), settings, null)) {
@@ -450,7 +450,7 @@ public final class Recorder {
 
   /** A transaction whose keys do not fit into one request to the target with their conditions. */
   private void steps(Cluster a, Cluster b) {
-    Map<String, String> settings = Tasks.with(Samples.ETCD_LOG, "etcd.endpoints", a.endpoint);
+    Map<String, String> settings = Tasks.with(Samples.ETCD_SOURCE, "etcd.endpoints", a.endpoint);
     a.etcd.txn(
         IntStream.range(0, 100)
             .mapToObj(i -> EtcdClient.putOp("/shop/" + i + "x".repeat(10_000), "v"))

@@ -46,9 +46,12 @@ import java.util.stream.Stream;
 final class Samples {
   static final Epochs EPOCHS = new Epochs(3, 4);
 
-  /** The settings of the etcd log, but for its endpoints. It has no proof of its history. */
-  static final Map<String, String> ETCD_LOG =
-      Map.of("rsm.id", "a", "topic.link.id", "link-1", "etcd.on.restore", "snapshot");
+  /** The settings of the etcd log, but for its endpoints. */
+  static final Map<String, String> ETCD_LOG = Map.of("rsm.id", "a", "topic.link.id", "link-1");
+
+  /** Its source writes no proof of the history, as in the first releases. */
+  static final Map<String, String> ETCD_SOURCE =
+      Tasks.with(ETCD_LOG, "etcd.on.restore", "snapshot");
 
   static final Map<String, String> RESILIENTDB =
       Map.of(

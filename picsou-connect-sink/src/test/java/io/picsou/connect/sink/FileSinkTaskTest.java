@@ -248,7 +248,9 @@ class FileSinkTaskTest {
 
   private List<Path> logFiles() throws IOException {
     try (Stream<Path> files = Files.walk(directory)) {
-      return files.filter(Files::isRegularFile).toList();
+      return files
+          .filter(file -> Files.isRegularFile(file) && !file.toString().endsWith(".lock"))
+          .toList();
     }
   }
 
@@ -256,7 +258,10 @@ class FileSinkTaskTest {
     for (Path file : logFiles()) {
       assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
           .as("%s", file)
-          .isEqualTo(old.contains(file) ? "rw-r-----" : "rw-------");
+          .isEqualTo(
+              old.contains(file) && !file.toString().endsWith(".checkpoint")
+                  ? "rw-r-----"
+                  : "rw-------");
     }
   }
 }

@@ -246,20 +246,20 @@ class EtcdApplierIT extends SharedMemberFixture {
   @Tag("slow")
   void anEntryWithMoreChangesThanConditionsDoesNotOverwriteAForeignKey()
       throws InterruptedException {
-    try (EtcdApplier applier = open("large")) {
-      applier.apply(frame(1, List.of(puts("large/", 3_000), puts("large/", 3_000))));
+    try (EtcdApplier applier = open("guarded")) {
+      applier.apply(frame(1, List.of(puts("guarded/", 3_000), puts("guarded/", 3_000))));
       applier.flush();
-      client.put("large/1500", "theirs");
+      client.put("guarded/1500", "theirs");
 
       assertThatThrownBy(
               () -> {
-                applier.apply(frame(3, List.of(puts("large/", 3_000))));
+                applier.apply(frame(3, List.of(puts("guarded/", 3_000))));
                 flush(applier);
               })
-          .hasMessageContaining("large/1500");
+          .hasMessageContaining("guarded/1500");
     }
-    assertThat(keys("large/")).isEqualTo(3_000);
-    assertThat(client.content()).containsEntry("large/1500", "theirs");
+    assertThat(keys("guarded/")).isEqualTo(3_000);
+    assertThat(client.content()).containsEntry("guarded/1500", "theirs");
   }
 
   /** Retries while the sink waits for an answer to its probe for two-way replication. */

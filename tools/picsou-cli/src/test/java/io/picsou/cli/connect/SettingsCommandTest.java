@@ -95,6 +95,7 @@ class SettingsCommandTest {
             "consumer.override.max.poll.records",
             "consumer.override.max.partition.fetch.bytes",
             "etcd.snapshot.interval.ms",
+            "etcd.on.restore",
             "etcd.history.proof",
             "etcd.forward.applied",
             "etcd.foreign.keys");

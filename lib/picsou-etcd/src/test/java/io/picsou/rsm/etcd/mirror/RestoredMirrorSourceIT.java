@@ -226,7 +226,7 @@ class RestoredMirrorSourceIT {
   void aDeletionInTheTargetThatLooksLikeARestoreHasAWayForward() throws Exception {
     order();
     both.target.delete("shop/order/0");
-    both.target.compact(both.target.put("elsewhere", "1"));
+    both.target.compact(both.target.put("picsou/elsewhere", "1"));
     source.delete("shop/order/4");
     overtakeAndCompact();
     assertThatThrownBy(() -> MirrorRun.sync(settings, options))
