@@ -15,6 +15,11 @@ import java.util.function.Consumer;
  * up.
  */
 final class Runbook {
+  /** The operator of a secured pair is not root, and follows the advice of this refusal. */
+  private static final String MAY_NOT_COMPACT = "add --skip compaction";
+
+  private static final String SKIP_COMPACTION = "--skip=compaction";
+
   /** The refusals for which the runbook says to give up what the standby's Kafka has received. */
   private static final String DRAIN_REFUSALS =
       "Start its workers|its sink does not apply|Cannot drain the topic at";
@@ -170,6 +175,13 @@ final class Runbook {
           }
         };
     Result result = commands.run(killPoint, operator, "failover", arguments);
+    if (!result.wasKilled()
+        && result.output().contains(MAY_NOT_COMPACT)
+        && !result.succeeded()
+        && !arguments.contains(SKIP_COMPACTION)) {
+      return failover(
+          site, killPoint, Lists.asList(SKIP_COMPACTION, options).toArray(String[]::new));
+    }
     if (result.succeeded()) {
       assertThat(pair.primary().name())
           .as("the site that admits clients after%n%s", result.output())

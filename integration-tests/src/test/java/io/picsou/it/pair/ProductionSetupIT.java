@@ -86,8 +86,8 @@ class ProductionSetupIT {
     }
 
     sites.shortenOperatorCertificate();
-    assertThat(connect(pair, 1, "check", "a"))
-        .contains("error: etcd of b has authentication disabled", EXPIRY);
+    // The standby has no authentication yet, but it requires client certificates.
+    assertThat(connect(pair, 0, "check", "a")).contains(EXPIRY);
     sites.renewCertificates();
     Etcdctl.enableAuthentication(b);
     assertThat(run("check"))
