@@ -288,12 +288,20 @@ class RestoredMirrorSourceIT {
   }
 
   @Test
-  void anOrdinaryCatchUpNeedsNoRescueDirectory() throws Exception {
+  void aCatchUpNeedsARescueDirectoryOnlyToDeleteKeys() throws Exception {
     backUpAndOrder();
     source.put("shop/order/4", "shipped");
     overtakeAndCompact();
     MirrorOptions unwritable = new MirrorOptions(backup.resolve("below-a-file"), 0, false);
     MirrorRun.sync(settings, unwritable);
+    assertEqual();
+
+    source.delete("shop/order/4");
+    overtakeAndCompact();
+    assertThatThrownBy(() -> MirrorRun.sync(settings, unwritable))
+        .hasMessageContaining("--rescue-dir");
+    assertThat(data(both.target, "")).containsKey("shop/order/4");
+    MirrorRun.sync(settings, options);
     assertEqual();
   }
 
