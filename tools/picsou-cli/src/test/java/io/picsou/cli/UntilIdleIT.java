@@ -125,7 +125,16 @@ class UntilIdleIT {
   }
 
   @Test
-  void neitherEndSucceedsIfTheCopyIsLongerThanTheLog() throws IOException {
+  void aSenderWithoutNewEntriesFailsIfItReachesNoReceiver() throws IOException {
+    receiverCount = 1;
+    Files.writeString(directory.resolve("a.txt"), "order\n".repeat(1_000));
+    runBoth();
+
+    assertThat(run(1, reader(), sender(), "a.offsets")).contains("receiver 0 has not confirmed");
+  }
+
+  @Test
+  void aSenderFailsIfTheCopyIsLongerThanItsLog() throws IOException {
     receiverCount = 1;
     Files.writeString(directory.resolve("a.txt"), "order\n".repeat(3_000));
     runBoth();

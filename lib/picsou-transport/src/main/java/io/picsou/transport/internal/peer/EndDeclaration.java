@@ -64,13 +64,16 @@ public final class EndDeclaration {
     if (end.isEmpty() && outcome.end().isEmpty()) {
       return;
     }
+    // Without any receiver, nothing shows that a copy is complete.
+    boolean awaitsNewcomers =
+        inGracePeriod || receivers.stream().noneMatch(RemotePeer::wasEverConnected);
     List<String> waiting = new ArrayList<>();
     for (RemotePeer receiver : receivers) {
       Wire.LogEnd answer = answers.getOrDefault(receiver.peer(), Wire.LogEnd.getDefaultInstance());
       boolean isAwaited =
           receiver.isConnected()
               ? receiver.confirmsEnd()
-              : inGracePeriod && !receiver.wasEverConnected();
+              : awaitsNewcomers && !receiver.wasEverConnected();
       if (isAwaited && !answer.getConfirmed()) {
         waiting.add(receiver.peer() + " " + describe(answer));
       }
