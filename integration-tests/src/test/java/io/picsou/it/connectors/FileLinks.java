@@ -100,6 +100,9 @@ abstract class FileLinks {
         .forEach(each ->
             settings.put(
                 each.getKey(), changes.getOrDefault(each.getKey(), each.getValue().asText())));
+    if (settings.containsKey("file.rotated.pattern")) {
+      settings.put("file.rotated.names", "{file}.{down:1}");
+    }
     return settings;
   }
 

@@ -34,9 +34,6 @@ class FileOperationsIT extends FileLinks {
   @Test
   void logrotateRotatesTheLogsAndTheCopiesAreWrittenInSegments() throws Exception {
     String example = Files.readString(TestFiles.examples().resolve("logrotate/orders"));
-    assertThat(TestFiles.examples().resolve("../docs/connectors/rotation.md"))
-        .content()
-        .contains(example);
     Path rules =
         Files.writeString(
             work.resolve("logrotate.conf"),

@@ -52,8 +52,8 @@ class RotatedLogsIT extends FileLinks {
     registered.put("orders-reader", reader);
     register("orders", ROLES.subList(1, 4), Map.of());
 
-    String page = Files.readString(TestFiles.examples().resolve("../docs/connectors/rotation.md"));
-    int from = page.indexOf("```sh\n", page.indexOf("### Align")) + "```sh\n".length();
+    String page = Files.readString(TestFiles.examples().resolve("../docs/repair-log-files.md"));
+    int from = page.indexOf("```sh\n", page.indexOf("## Align")) + "```sh\n".length();
     run(
         page.substring(from, page.indexOf("```", from))
             .replace("localhost:8084", worker.address())

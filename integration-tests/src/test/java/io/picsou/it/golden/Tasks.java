@@ -142,7 +142,9 @@ final class Tasks {
   static void copyRotatedText(Path directory) throws IOException {
     copyText(
         directory,
-        "file.rotated.pattern=" + directory.resolve("source.txt.*"),
+        "file.rotated.pattern="
+            + directory.resolve("source.txt.*")
+            + "\nfile.rotated.names={file}.{down:1}",
         "file.segment.bytes=16");
   }
 

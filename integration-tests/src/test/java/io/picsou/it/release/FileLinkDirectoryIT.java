@@ -94,6 +94,7 @@ class FileLinkDirectoryIT {
 
   /** Writes and rotates the logs before the start, while the link runs, and while it is down. */
   private static List<String> replicate(FileLink link) throws IOException {
+    link.withSetting("orders-reader", "file.rotated.names", "{file}.{down:1}");
     List<String> lines = new ArrayList<>();
     append(link, lines);
     rotate(link);

@@ -9,7 +9,7 @@ import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import io.picsou.rsm.file.FileConfig;
 import io.picsou.rsm.file.FileLogReader;
 import io.picsou.rsm.generator.GeneratorReader;
-import io.picsou.rsm.internal.rotation.RotatedPattern;
+import io.picsou.rsm.internal.rotation.RotationSettings;
 import java.nio.file.Path;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -100,14 +100,12 @@ final class SourceSettings {
       // Unlike a connector, this reader refuses to skip trimmed entries, which consumers need.
       return after -> FileLogReader.openDurable(file.path(), after);
     }
-    String pattern = config.getString(RotatedPattern.SETTING);
+    String pattern = config.getString(RotationSettings.PATTERN);
     if (pattern.isEmpty()) {
       return after -> new TextLogReader(file, after, null);
     }
-    RotatedPattern.findMistake(pattern, config.getString(FileConfig.PATH), false)
-        .ifPresent(mistake -> {
-          throw new ConfigException(RotatedPattern.SETTING, pattern, mistake);
-        });
+    RotationSettings.checkPattern(
+        pattern, config.getString(FileConfig.PATH), /* hasReplicas= */ false);
     String name = config.getString(OFFSETS);
     if (name.isEmpty()) {
       name =

@@ -37,6 +37,7 @@ class TextLogTest {
     settings.put("file.format", "lines");
     settings.put("file.path", log.toString());
     settings.put("file.rotated.pattern", log + "*");
+    settings.put("file.rotated.names", "{file}.{down:1}");
     settings.put("offsets.file", offsets.toString());
   }
 
@@ -62,6 +63,7 @@ class TextLogTest {
   @Test
   void aLogWithoutRotationNeedsNoOffsetsFile() throws Exception {
     settings.remove("file.rotated.pattern");
+    settings.remove("file.rotated.names");
 
     assertThat(publish(1, true)).containsExactly("3c");
     assertThat(drained).isTrue();
@@ -111,7 +113,7 @@ class TextLogTest {
     Files.writeString(offsets, "seq=0\nposition=0\nchecksum=-1\nfirst_line=3251651376\n");
 
     assertThat(publish(1, true)).containsExactly("3c");
-    assertThat(offsets).content().contains("seq=4", "position=8", "first=1", "previous_inode=0");
+    assertThat(offsets).content().contains("seq=4", "position=8", "first=1", "listing=0/0/0/");
   }
 
   @Test

@@ -18,9 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 import org.apache.kafka.connect.source.SourceRecord;
 import org.apache.kafka.connect.storage.OffsetStorageReader;
 
@@ -30,7 +28,7 @@ import org.apache.kafka.connect.storage.OffsetStorageReader;
  * state. A lock file keeps other pipelines out. Thread-safe.
  */
 final class OffsetsFile implements AutoCloseable {
-  private static final ObjectMapper JSON =
+  static final ObjectMapper JSON =
       JsonMapper.builder().enable(DeserializationFeature.USE_LONG_FOR_INTS).build();
 
   /**
@@ -51,6 +49,7 @@ final class OffsetsFile implements AutoCloseable {
   private final OffsetsLock lock;
   private final Map<String, Map<Map<String, ?>, Map<String, ?>>> connectors = new TreeMap<>();
   private final Map<String, Long> topics = new TreeMap<>();
+  private final Map<String, RotationJournal> journals = new HashMap<>();
   private boolean dirty;
 
   private OffsetsFile(Path file, OffsetsLock lock) {
@@ -124,16 +123,23 @@ final class OffsetsFile implements AutoCloseable {
    * Records the offsets of a connector's confirmed records. They are durable after {@link #save}.
    */
   synchronized void confirmed(String connector, List<InFlightRecords.Released> runs) {
-    for (int i = 0; i < runs.size(); i++) {
-      // The offsets of thousands of rotated files would take too long to update for each run.
-      boolean keepsEarlier = i == runs.size() - 1 || runs.get(i).topic().rotationIndex().isEmpty();
-      confirmed(connector, runs.get(i), keepsEarlier);
+    runs.forEach(run -> confirmed(connector, run));
+  }
+
+  /** Loads the offsets of a connector's rotated files into an index, and saves its later ones. */
+  synchronized void keep(String connector, Map<String, ?> partition, RotationIndex index) {
+    try {
+      journals.put(
+          connector,
+          new RotationJournal(file, connector, index, partition, history(connector, partition)));
+    } catch (IOException e) {
+      throw new InvalidConfigurationException(
+          List.of(file + ": the offsets of the rotated files cannot be kept: " + e));
     }
   }
 
   @SuppressWarnings("ReferenceEquality") // It only skips repeated lookups.
-  private void confirmed(
-      String connector, InFlightRecords.Released released, boolean keepsEarlier) {
+  private void confirmed(String connector, InFlightRecords.Released released) {
     topics.merge(released.topic().name(), released.end(), Math::max);
     Map<Map<String, ?>, Map<String, ?>> latest = new HashMap<>();
     Map<String, ?> previousPartition = null;
@@ -147,14 +153,11 @@ final class OffsetsFile implements AutoCloseable {
       }
     }
     latest.forEach((partition, offset) -> {
-      if (keepsEarlier && released.topic().isLog() && LogOffsets.identifiesLog(offset)) {
-        List<ReplayIndex.Position> files =
-            released
-                .topic()
-                .rotationIndex()
-                .map(index -> index.finishedUpTo(LogOffsets.sequence(offset)))
-                .orElse(List.of());
-        keepEarlier(connector, partition, released.records().get(0).sourceOffset(), files);
+      if (released.topic().isLog() && LogOffsets.identifiesLog(offset)) {
+        keepEarlier(connector, partition, released.records().get(0).sourceOffset());
+      }
+      if (journals.containsKey(connector)) {
+        journals.get(connector).confirm(LogOffsets.sequence(offset));
       }
       put(connector, partition, offset);
     });
@@ -164,22 +167,13 @@ final class OffsetsFile implements AutoCloseable {
   /**
    * Adds an earlier offset, and thins out the others. Their spacing grows with their age, so that a
    * few dozen cover any log, and a replay skips no more entries than it is behind.
-   *
-   * @param files the last positions in the files of a rotated log, all of which are kept
    */
-  private void keepEarlier(
-      String connector,
-      Map<String, ?> partition,
-      Map<String, ?> offset,
-      List<ReplayIndex.Position> files) {
+  private void keepEarlier(String connector, Map<String, ?> partition, Map<String, ?> offset) {
     long head = LogOffsets.sequence(offset);
     List<Long> kept = new ArrayList<>(history(connector, partition).keySet());
     put(connector, earlier(partition, head), offset);
     Map<Map<String, ?>, Map<String, ?>> stored = connectors.get(connector);
-    files.forEach(end -> stored.put(earlier(partition, end.next()), end.offset()));
-    Set<Long> fileEnds = files.stream().map(ReplayIndex.Position::next).collect(Collectors.toSet());
-    kept.removeIf(sequence ->
-        fileEnds.contains(sequence) || !stored.containsKey(earlier(partition, sequence)));
+    kept.removeIf(sequence -> !stored.containsKey(earlier(partition, sequence)));
     long above = head;
     for (int i = kept.size() - 1; i > 0; i--) {
       if (above - kept.get(i - 1) <= Math.max(MIN_SPACING, head - above)) {
@@ -223,6 +217,15 @@ final class OffsetsFile implements AutoCloseable {
     if (!dirty) {
       return;
     }
+    for (RotationJournal journal : journals.values()) {
+      journal.save();
+    }
+    replace(file, JSON.writeValueAsBytes(content()));
+    dirty = false;
+  }
+
+  /** Replaces the content of a file atomically and durably. */
+  static void replace(Path file, byte[] content) throws IOException {
     Path next = file.resolveSibling(file.getFileName() + ".next");
     try (FileChannel out =
         FileChannel.open(
@@ -230,18 +233,14 @@ final class OffsetsFile implements AutoCloseable {
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      ByteBuffer bytes = ByteBuffer.wrap(JSON.writeValueAsBytes(content()));
+      ByteBuffer bytes = ByteBuffer.wrap(content);
       while (bytes.hasRemaining()) {
         out.write(bytes);
       }
       out.force(true);
     }
     Files.move(next, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    syncDirectory();
-    dirty = false;
-  }
 
-  private void syncDirectory() throws IOException {
     try (FileChannel directory = FileChannel.open(file.getParent(), StandardOpenOption.READ)) {
       directory.force(true);
     }

@@ -149,8 +149,8 @@ public final class Pipeline implements AutoCloseable {
         ReplayIndex.Position position =
             new ReplayIndex.Position(each.getKey(), partition, each.getValue());
         topic.replayIndex().passed(position);
-        topic.rotationIndex().ifPresent(index -> index.add(position));
       }
+      topic.rotationIndex().ifPresent(index -> offsets.keep(source.name(), partition, index));
       if (!unpackedTopics.contains(name) && source.packUnlessConfigured()) {
         topic.countEntries();
       }

@@ -58,9 +58,7 @@ final class Replay implements AutoCloseable {
   private final Source source;
   private State state;
 
-  /** The sink's position, and the next offset that it can get. They differ across a gap. */
-  private long requested;
-
+  /** The next offset that the sink can get. After a gap, it is beyond the sink's position. */
   private long wanted;
 
   /** While searching: the lowest offset that is known to exist, and the one that is being tried. */
@@ -95,7 +93,7 @@ final class Replay implements AutoCloseable {
     this.topic = topic;
     this.index = topic.replayIndex();
     this.source = source;
-    this.requested = offset;
+
     this.wanted = Math.max(offset, index.earliest());
     Map<String, ?> newest = topic.isLog() ? index.newest().offset() : null;
     this.verified = !isVerifiable(topic);
@@ -121,11 +119,6 @@ final class Replay implements AutoCloseable {
     return failure instanceof ConnectException
         && cause instanceof IOException
         && !(cause instanceof NoSuchFileException || cause instanceof FileNotFoundException);
-  }
-
-  /** Returns whether the next {@link #read} is for a sink at this position. */
-  boolean isAt(long offset) {
-    return offset == requested;
   }
 
   /** Returns the next records, or none if the source has none at the moment. */
@@ -228,7 +221,7 @@ final class Replay implements AutoCloseable {
     long held = Math.min(topic.firstHeld(), spanEnd);
     List<SinkRecord> records = batch.between(wanted, held);
     if (!records.isEmpty()) {
-      requested = records.get(records.size() - 1).kafkaOffset() + 1;
+
       lastBatch = batch.positionAfter(1);
     }
     wanted = Math.max(wanted, Math.min(batch.end(), held));

@@ -6,6 +6,7 @@ import java.nio.file.DirectoryIteratorException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,9 +20,6 @@ import java.util.stream.StreamSupport;
  * would number the lines differently once a file is deleted. Thread-safe.
  */
 final class RotationIndex {
-  /** The offsets file holds these offsets, and is rewritten at each commit. */
-  static final int MAX_FILES = 4096;
-
   /** Offsets are kept for this many more files than exist, because files may be restored. */
   static final int SPARE_FILES = 32;
 
@@ -40,13 +38,18 @@ final class RotationIndex {
     /** Prefers a known position, which saves reading the file from its start. */
     Position startNear(Position known) {
       boolean isOfUse = known.next() > first && number(known, "position", 0) >= IDENTIFYING_BYTES;
-      return isOfUse ? known : start;
+      return isOfUse ? forReplay(known, known.next()) : start;
     }
   }
 
   private final Path pattern;
   private final TreeMap<Long, Position> lastInFile = new TreeMap<>();
   private long capacity = SPARE_FILES;
+
+  /** {@link #takeFinished} has returned all offsets up to this line, apart from restored ones. */
+  private long taken;
+
+  private final List<Position> restored = new ArrayList<>();
 
   /**
    * @param pattern the value of {@code file.rotated.pattern}
@@ -83,14 +86,15 @@ final class RotationIndex {
   /** Adds the result of a {@link RotationScan}. */
   synchronized void restore(List<Position> fileEnds) {
     fileEnds.forEach(end -> lastInFile.put(end.next(), end));
+    restored.addAll(fileEnds);
   }
 
   /**
-   * Discards the offsets of files that seem to be deleted, or that are too many. The oldest offset
-   * stays, because a scan from it can restore the others.
+   * Discards the offsets of files that seem to be deleted. The oldest offset stays, because a scan
+   * from it can restore the others.
    */
   private void discardOldOffsets() {
-    capacity = Math.min(MAX_FILES, countFiles() + SPARE_FILES);
+    capacity = countFiles() + SPARE_FILES;
     while (lastInFile.size() > capacity) {
       lastInFile.remove(lastInFile.higherKey(lastInFile.firstKey()));
     }
@@ -109,6 +113,23 @@ final class RotationIndex {
   synchronized List<Position> finishedUpTo(long sequence) {
     long newest = lastInFile.isEmpty() ? 0 : lastInFile.lastKey();
     return List.copyOf(lastInFile.headMap(Math.min(sequence + 1, newest)).values());
+  }
+
+  /** Returns those of the same offsets that no earlier call has returned. */
+  synchronized List<Position> takeFinished(long sequence) {
+    List<Position> added = new ArrayList<>(restored);
+    restored.clear();
+    long end = Math.min(sequence + 1, lastInFile.isEmpty() ? 0 : lastInFile.lastKey());
+    for (Position finished :
+        lastInFile.subMap(taken, false, Math.max(taken, end), false).values()) {
+      added.add(finished);
+      taken = finished.next();
+    }
+    return added;
+  }
+
+  synchronized int size() {
+    return lastInFile.size();
   }
 
   /** Returns how to read from a topic offset on, unless no recorded offset leads to its line. */
@@ -130,17 +151,23 @@ final class RotationIndex {
                 .isPresent();
     long first = isWhole ? firstLine - 1 : firstLine;
     if (offset < first) {
-      return before.map(start -> new Span(start, start.next(), first, Optional.of(anchor)));
+      return before.map(start ->
+          new Span(forReplay(start, start.next()), start.next(), first, Optional.of(anchor)));
     }
-    Map<String, Object> rewound = new HashMap<>(anchor.offset());
-    rewound.put("position_seq", anchor.next());
-    rewound.put("seq", offset);
     return Optional.of(
         new Span(
-            new Position(offset, anchor.partition(), rewound),
+            forReplay(anchor, offset),
             Math.max(first, before.map(Position::next).orElse(0L)),
             anchor.next(),
             Optional.empty()));
+  }
+
+  /** Returns the position of a line in the file of a recorded offset, at or before that offset. */
+  private static Position forReplay(Position anchor, long line) {
+    Map<String, Object> offset = new HashMap<>(anchor.offset());
+    offset.put("position_seq", anchor.next());
+    offset.put("seq", line);
+    return new Position(line, anchor.partition(), offset);
   }
 
   /**

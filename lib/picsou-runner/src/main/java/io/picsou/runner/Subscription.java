@@ -1,6 +1,9 @@
 package io.picsou.runner;
 
 import io.picsou.core.entry.EntryHeaders;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import org.apache.kafka.connect.sink.SinkRecord;
 
@@ -9,10 +12,23 @@ import org.apache.kafka.connect.sink.SinkRecord;
  * #confirmed}.
  */
 final class Subscription {
+  /** A sender alternates between the receivers that are catching up. */
+  private static final int MAX_REPLAYS = 4;
+
+  /**
+   * How long an unused replay stays open. It is expensive to find a line of a rotated log again.
+   */
+  private static final Duration REPLAY_RETENTION = Duration.ofSeconds(2);
+
+  private static final Duration ROTATED_REPLAY_RETENTION = Duration.ofMinutes(1);
+
   private final Topic topic;
   private final Runnable onRecords;
   private volatile long position;
-  private Replay replay;
+
+  /** The replays that the sink may continue, the latest first. */
+  private final Deque<BackgroundReplay> replays = new ArrayDeque<>();
+
   private volatile long confirmed;
   private volatile boolean abandoned;
 
@@ -52,17 +68,23 @@ final class Subscription {
    * {@link #seek} moves the position.
    */
   List<SinkRecord> read() throws InterruptedException {
+    Duration retention =
+        topic.rotationIndex().isPresent() ? ROTATED_REPLAY_RETENTION : REPLAY_RETENTION;
+    while (replays.size() > MAX_REPLAYS
+        || (!replays.isEmpty() && replays.getLast().isUnusedFor(retention))) {
+      replays.removeLast().close();
+    }
     if (position >= topic.firstHeld()) {
-      close();
       return topic.read(position);
     }
-    if (replay != null && !replay.isAt(position)) {
-      close();
-    }
-    if (replay == null) {
-      replay = topic.replay(position);
-    }
-    List<SinkRecord> records = replay.read();
+    BackgroundReplay replay =
+        replays.stream()
+            .filter(each -> each.isAt(position))
+            .findFirst()
+            .orElseGet(() -> new BackgroundReplay(topic, position, onRecords));
+    replays.remove(replay);
+    replays.addFirst(replay);
+    List<SinkRecord> records = replay.read(position);
     if (position < topic.replayIndex().earliest() || beginsAfterGap(records)) {
       missesRecords = true;
     }
@@ -79,12 +101,10 @@ final class Subscription {
     return Math.min(confirmed, position) >= topic.end() && !missesRecords;
   }
 
-  /** Stops any replay. The next {@link #read} may start a new one. */
+  /** Stops all replays. */
   void close() {
-    if (replay != null) {
-      replay.close();
-      replay = null;
-    }
+    replays.forEach(BackgroundReplay::close);
+    replays.clear();
   }
 
   /** Returns the offset before which all records are durable in this sink. */

@@ -7,6 +7,8 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ArrayNode;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
@@ -41,6 +43,10 @@ class RotatedReplayTest {
     return directory.resolve("app.log." + LocalDate.of(2027, 1, 1).plusDays(day));
   }
 
+  private Path journal() {
+    return directory.resolve("offsets.read.rotated");
+  }
+
   private Path copy() {
     return directory.resolve("copy");
   }
@@ -54,6 +60,8 @@ class RotatedReplayTest {
   private void write(int day, String text) throws IOException {
     written.append(text);
     Files.writeString(file(day), text, CREATE, APPEND);
+    Files.deleteIfExists(directory.resolve("app.log"));
+    Files.createSymbolicLink(directory.resolve("app.log"), file(day));
   }
 
   private void writeDays(int count) throws IOException {
@@ -71,7 +79,8 @@ class RotatedReplayTest {
             Map.entry("rsm.id", "a"),
             Map.entry("file.format", "lines"),
             Map.entry("file.path", directory + "/app.log"),
-            Map.entry("file.rotated.pattern", directory + "/app.log*"));
+            Map.entry("file.rotated.pattern", directory + "/app.log*"),
+            Map.entry("file.rotated.allow", "missing-dates"));
     Map<String, String> sink =
         Map.ofEntries(
             Map.entry("name", "write"),
@@ -137,11 +146,14 @@ class RotatedReplayTest {
 
   /** A search of the directory for each file would exceed the timeout. */
   @Test
-  void aLostCopyGetsMoreFilesThanHaveAnOffset() throws IOException {
-    for (int day = 0; day < RotationIndex.MAX_FILES + 100; day++) {
+  void aLostCopyGetsThousandsOfFilesWhoseOffsetsAreNotInTheOffsetsFile() throws IOException {
+    for (int day = 0; day < 5_000; day++) {
       write(day, "order " + day + "\n");
     }
     copyAll();
+    assertThat(Files.size(directory.resolve("offsets"))).isLessThan(10_000);
+    Files.writeString(journal(), "{\"partition\":{\"rs", APPEND);
+
     deleteCopy();
 
     copyAll();
@@ -276,7 +288,48 @@ class RotatedReplayTest {
     write(150, lines(150));
     copyAll();
 
-    assertThat(Files.readString(directory.resolve("offsets")).split("earlier", -1))
+    assertThat(Files.readAllLines(journal()))
         .hasSizeBetween(RotationIndex.SPARE_FILES, 2 * RotationIndex.SPARE_FILES);
+  }
+
+  /** 1.9.0 stores them in the offsets file, with the partition's field {@code earlier}. */
+  @Test
+  void theOffsetsOfRotatedFilesMoveOutOfAnOlderOffsetsFile() throws IOException {
+    writeDays(2);
+    copyAllAndBackUp();
+    for (int day = 2; day < 6; day++) {
+      write(day, lines(day));
+    }
+    copyAll();
+    JsonNode offsets = OffsetsFile.JSON.readTree(directory.resolve("offsets").toFile());
+    for (String line : Files.readAllLines(journal())) {
+      JsonNode entry = OffsetsFile.JSON.readTree(line);
+      entry.withObject("/partition").set("earlier", entry.at("/offset/seq"));
+      ((ArrayNode) offsets.at("/connectors/read")).add(entry);
+    }
+    Files.writeString(directory.resolve("offsets"), offsets.toString());
+    Files.delete(journal());
+    write(5, "late\n");
+    copyAll();
+
+    assertThat(Files.readAllLines(journal())).hasSize(5);
+    Files.delete(file(0));
+    Files.delete(file(1));
+    restoreCopy();
+    copyAll();
+  }
+
+  @Test
+  void deletingTheOffsetsFileVoidsTheOffsetsOfRotatedFiles() throws IOException {
+    writeDays(3);
+    copyAll();
+    Files.delete(file(0));
+    Files.delete(directory.resolve("offsets"));
+    deleteCopy();
+    written.delete(0, lines(0).length());
+    copyAll();
+    deleteCopy();
+
+    copyAll();
   }
 }

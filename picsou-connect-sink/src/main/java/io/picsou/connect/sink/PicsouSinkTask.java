@@ -301,7 +301,9 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
 
     Sender opened = opener.open(link, quorum, after, continuity.fingerprint());
     boolean byzantineSenders = link.link().sending().thresholds().r() > 0;
-    replay = new HistoryReplay(opened, log, consumer, head, byzantineSenders, nanoTime.getAsLong());
+    replay =
+        new HistoryReplay(
+            opened, log, consumer, head, byzantineSenders, isEmbedded, nanoTime.getAsLong());
     linkMetrics = WorkerMetrics.register(SinkTaskContext.class, context, opened.metrics());
     sender = opened;
     if (stopped) {

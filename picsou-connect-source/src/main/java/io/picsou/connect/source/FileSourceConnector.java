@@ -7,10 +7,11 @@ import io.picsou.connect.config.SettingsGroup;
 import io.picsou.connect.config.internal.RsmReplicas;
 import io.picsou.connect.source.internal.records.OffsetFormat;
 import io.picsou.rsm.file.FileConfig;
-import io.picsou.rsm.internal.rotation.RotatedPattern;
+import io.picsou.rsm.internal.rotation.ListingRecord;
+import io.picsou.rsm.internal.rotation.RotationFields;
+import io.picsou.rsm.internal.rotation.RotationSettings;
 import java.util.Set;
 import org.apache.kafka.common.config.AbstractConfig;
-import org.apache.kafka.common.config.ConfigException;
 
 /** Reads a log or a text file, follows it as it grows, and writes one record for each entry. */
 public final class FileSourceConnector extends AbstractSourceConnector {
@@ -30,12 +31,14 @@ public final class FileSourceConnector extends AbstractSourceConnector {
                   "end_checksum",
                   "first",
                   "inode",
+                  "created",
                   "previous_inode",
                   "previous_size"),
               OffsetFormat::isNonNegativeInteger)
           .and(
               "fingerprint",
               value -> value instanceof String text && text.matches("x([0-9a-f]{2})*"))
+          .and(RotationFields.LISTING, ListingRecord::isValid)
           .and("file", value -> value instanceof String name && name.matches("[^\\x00]+"))
           .and(
               "line",
@@ -58,14 +61,10 @@ public final class FileSourceConnector extends AbstractSourceConnector {
   }
 
   private static void checkPattern(AbstractConfig config) {
-    String pattern = config.getString(RotatedPattern.SETTING);
-    if (pattern.isEmpty()) {
-      return;
-    }
     String replicas = config.originalsStrings().getOrDefault(RsmReplicas.SETTING, "1").trim();
-    RotatedPattern.findMistake(pattern, config.getString(FileConfig.PATH), !replicas.equals("1"))
-        .ifPresent(mistake -> {
-          throw new ConfigException(RotatedPattern.SETTING, pattern, mistake);
-        });
+    RotationSettings.checkPattern(
+        config.getString(RotationSettings.PATTERN),
+        config.getString(FileConfig.PATH),
+        !replicas.equals("1"));
   }
 }

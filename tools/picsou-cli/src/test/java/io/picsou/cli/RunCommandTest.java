@@ -196,7 +196,8 @@ class RunCommandTest {
             "rsm.id=a",
             "file.format=lines",
             "file.path=" + file("app.log", "new"),
-            "file.rotated.pattern=" + directory.resolve(pattern));
+            "file.rotated.pattern=" + directory.resolve(pattern),
+            "file.rotated.names={file}.{down:1}");
     return run(source, fileSink("copy.log", "file.format=lines"), "--until-idle=0.1");
   }
 

@@ -5,12 +5,13 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.internal.FileOffset;
+import io.picsou.rsm.internal.rotation.ContinuityException;
 import io.picsou.rsm.internal.rotation.FileView;
 import io.picsou.rsm.internal.rotation.LogDirectory;
-import io.picsou.rsm.internal.rotation.Lookup;
-import io.picsou.rsm.internal.rotation.Lookup.Cause;
 import io.picsou.rsm.internal.rotation.RotationCursor;
+import io.picsou.rsm.internal.rotation.RotationCursor.Step;
 import io.picsou.rsm.internal.rotation.RotationFields;
+import io.picsou.rsm.internal.rotation.RotationSettings;
 import io.picsou.rsm.internal.rotation.StartFinder;
 import io.picsou.rsm.internal.rotation.Wait;
 import java.io.IOException;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
@@ -35,13 +37,23 @@ final class RotationFollower extends PollingReader {
   private static final Duration MAX_PENDING = Duration.ofSeconds(30);
 
   private static final byte[] NO_BYTES = {};
-  private static final Lookup<?> READING = new Lookup.Found<>("");
-  private static final Lookup<?> TRUNCATED =
-      Lookup.blocked(
-          "The file that was being read was truncated or overwritten, as by copytruncate, which can"
-              + " lose lines. Let the rotator rename the file instead.");
+  private static final String TRUNCATED =
+      "The file that was being read was truncated or overwritten, as by copytruncate, which can"
+          + " lose lines. Let the rotator rename the file instead, and name the next line in the offset.";
+
+  private enum State {
+    /** The source has lines, or waits at the end of the log. */
+    READING,
+    /** The log has no file at all. */
+    NO_FILES,
+    /** The files are changing, and the wait for them ends by itself. */
+    PENDING,
+    /** The files do not show what comes next. The source fails if that lasts. */
+    BLOCKED
+  }
 
   private final LogDirectory directory;
+  private final String noFiles;
   private final Disk disk;
   private final LongSupplier nanoTime;
   private final ReaderSync sync;
@@ -84,24 +96,23 @@ final class RotationFollower extends PollingReader {
   private byte[] unfinishedLine = NO_BYTES;
 
   private long checkedNanos;
-
-  /** The result of the last search for a file, and what it means for the source. */
-  private volatile Lookup<?> state = READING;
-
+  private volatile State state = State.READING;
   private volatile String outage;
 
   /** Whether the file of the offset has lost bytes that were read from it. */
   private boolean wasTruncated;
 
   RotationFollower(
-      Path path,
-      Path pattern,
+      RotationSettings settings,
       FileOffset after,
       Map<String, ?> fields,
       Disk disk,
       LongSupplier nanoTime) {
-    super(path);
-    this.directory = new LogDirectory(path, pattern, nanoTime, this::isClosed);
+    super(settings.path());
+    this.directory = new LogDirectory(settings, nanoTime, this::isClosed);
+    this.noFiles =
+        "log %s does not exist, and no file matches %s=%s"
+            .formatted(path, RotationSettings.PATTERN, settings.pattern());
     this.disk = disk;
     this.nanoTime = nanoTime;
     this.sync = new ReaderSync(path, disk);
@@ -126,6 +137,15 @@ final class RotationFollower extends PollingReader {
       return frame == null
           ? null
           : frame.slice(Math.max(frame.first(), skipUpTo + 1), frame.last());
+    } catch (ContinuityException.Pending e) {
+      enter(State.PENDING, "waiting for %s: %s".formatted(path, e.getMessage()));
+      return null;
+    } catch (ContinuityException e) {
+      enter(State.BLOCKED, describe(wasTruncated ? TRUNCATED : e.getMessage()));
+      if (failing.hasEnded(outage) || (isReplay && e instanceof ContinuityException.FileGone)) {
+        throw new ReplacedLogException(outage);
+      }
+      return null;
     } catch (IOException e) {
       closeFile();
       throwUnlessClosed(e, "line " + Math.max(skipUpTo, last));
@@ -150,47 +170,34 @@ final class RotationFollower extends PollingReader {
       if (file instanceof FollowedFile growing) {
         growing.revalidate(disk);
       }
-      cursor.watch();
       checkedNanos = nanoTime.getAsLong();
     }
-    Frame frame = readOpen(maxBytes);
-    while (frame == null && isAtEnd() && accept(cursor.findNext())) {
-      // Only a read after the later file was seen shows that the old one is finished.
-      frame = readOpen(maxBytes);
-      if (frame == null && isAtEnd()) {
-        continueInNextFile();
+    while (true) {
+      cursor.watch(position);
+      Frame frame = readOpen(maxBytes);
+      Step step = frame == null && !awaitsPages ? cursor.atEnd() : Step.STAY;
+      if (step == Step.ADVANCE) {
+        // Only a read after the later file was seen shows that the old one is finished.
         frame = readOpen(maxBytes);
-      }
-    }
-    return frame == null ? null : emit(frame);
-  }
-
-  private boolean isAtEnd() {
-    return file != null && !awaitsPages;
-  }
-
-  /** Records the result of a search for a file, and returns whether there is one. */
-  private boolean accept(Lookup<?> result) {
-    state = result;
-    outage = null;
-    boolean hasFailed = failing.hasEnded(result.is(Cause.BLOCKED) ? result : READING);
-    boolean isOverdue = pending.hasEnded(result.is(Cause.PENDING));
-    if (!(result instanceof Lookup.Missing<?> missing)) {
-      return true;
-    }
-    switch (missing.cause()) {
-      case END -> {}
-      case NO_FILES -> outage = missing.reason();
-      case PENDING -> outage = isOverdue ? "the files of " + path + " keep changing" : null;
-      case REOPEN -> closeFile();
-      case BLOCKED -> {
-        outage = describe(missing.reason());
-        if (hasFailed) {
-          throw new ReplacedLogException(outage);
+        if (frame == null && !awaitsPages) {
+          continueInNextFile();
+          continue;
         }
+      } else if (step == Step.REOPEN) {
+        closeFile();
       }
+      enter(step == Step.WAIT || step == Step.REOPEN ? State.PENDING : State.READING, null);
+      return frame == null ? null : emit(frame);
     }
-    return false;
+  }
+
+  /** Records the result of a poll, with the reason if the source cannot read. */
+  private void enter(State next, String reason) {
+    state = next;
+    outage = pending.hasEnded(next) || next != State.PENDING ? reason : null;
+    if (next != State.BLOCKED) {
+      failing.hasEnded(next);
+    }
   }
 
   private String describe(String finding) {
@@ -207,8 +214,7 @@ final class RotationFollower extends PollingReader {
     } catch (ReplacedLogException e) {
       closeFile(); // Its scanner may have passed bytes that were not returned.
       wasTruncated = true;
-      accept(TRUNCATED);
-      return null;
+      throw new ContinuityException("%s", TRUNCATED);
     }
     position = file.position();
     awaitsPages = file.awaitsPages();
@@ -230,13 +236,9 @@ final class RotationFollower extends PollingReader {
       throw new ReplacedLogException(
           describe("The log's first file is gone, so its lines cannot be counted from the start."));
     }
-    LogFingerprint grown = fields.fingerprint().merge(firstLines.buildForText());
-    fields = new RotationFields(fields.first(), fields.inode(), cursor.previous(), grown);
+    fields = cursor.fields(fields.first(), fields.fingerprint().merge(firstLines.buildForText()));
     last = frame.last();
     hasNewOffset = true;
-    if (state.is(Cause.PENDING)) {
-      accept(READING);
-    }
     return lines;
   }
 
@@ -259,16 +261,17 @@ final class RotationFollower extends PollingReader {
 
   /** Opens the file of the offset. Returns false if there is none yet. */
   private boolean resume() throws IOException {
-    Lookup<StartFinder.Start> result = finder.find();
-    if (!(result instanceof Lookup.Found<StartFinder.Start> found)) {
-      return accept(wasTruncated && result.is(Cause.BLOCKED) ? TRUNCATED : result);
+    Optional<StartFinder.Start> found = finder.find();
+    if (found.isEmpty()) {
+      enter(State.NO_FILES, noFiles);
+      return false;
     }
-    StartFinder.Start start = found.value();
+    StartFinder.Start start = found.get();
     cursor = start.cursor();
     // A program may write the same bytes again, but a copy of them means copytruncate.
-    if (wasTruncated && finder.recordsOtherInode(cursor.file())) {
+    if (wasTruncated && cursor.file().file().inode() != fields.inode()) {
       closeFile();
-      return accept(TRUNCATED);
+      throw new ContinuityException("%s", TRUNCATED);
     }
     wasTruncated = false;
     unfinishedLine = NO_BYTES;
@@ -277,7 +280,7 @@ final class RotationFollower extends PollingReader {
       rereadFirstLines();
     }
     open(start.first(), start.after());
-    return accept(READING);
+    return true;
   }
 
   /** Lets the fingerprint of a young log continue to grow after a restart. */
@@ -294,7 +297,7 @@ final class RotationFollower extends PollingReader {
       }
     }
     // Line 1 may have begun in an earlier file.
-    boolean beginsHere = fields.fingerprint().length() > 0 || fields.previous().size() == 0;
+    boolean beginsHere = fields.fingerprint().length() > 0 || fields.previousSize() == 0;
     if (beginsHere && again.build().matches(fields.fingerprint())) {
       firstLines = again;
     }
@@ -322,8 +325,7 @@ final class RotationFollower extends PollingReader {
               sync,
               pages);
     }
-    fields =
-        new RotationFields(first, view.file().inode(), cursor.previous(), fields.fingerprint());
+    fields = cursor.fields(first, fields.fingerprint());
     fileEnd = isReplay ? view.end().orElseThrow() : null;
     position = after.position();
     checkedNanos = nanoTime.getAsLong();
@@ -346,16 +348,16 @@ final class RotationFollower extends PollingReader {
 
   @Override
   public boolean awaitsFinalBytes() {
-    return awaitsPages || state.is(Cause.PENDING) || state.is(Cause.REOPEN);
+    return awaitsPages || state == State.PENDING;
   }
 
   @Override
   public long unreadBytes() {
     RotationCursor open = cursor;
-    boolean isEmpty = state.is(Cause.END) || state.is(Cause.NO_FILES);
+
     try {
       return open == null
-          ? Math.max(isEmpty ? 0 : 1, directory.currentBytes())
+          ? Math.max(state == State.NO_FILES ? 0 : 1, directory.currentBytes())
           : open.unreadBytes(position);
     } catch (IOException e) {
       return 0; // The next read reports it.

@@ -3,6 +3,7 @@ package io.picsou.rsm.file;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.APPEND;
 
+import io.picsou.rsm.internal.rotation.RotationSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,9 +19,12 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import java.util.zip.GZIPInputStream;
 import java.util.zip.GZIPOutputStream;
@@ -33,20 +37,30 @@ import java.util.zip.GZIPOutputStream;
 final class RotatedLog {
   /** The programs that are imitated. */
   enum Rotator {
-    LOGROTATE,
-    LOGROTATE_COMPRESS,
-    LOGROTATE_DELAYCOMPRESS,
-    LOGROTATE_DATEEXT,
-    LOGBACK,
-    LOG4J_NOMAX,
-    LOG4J_MIN,
-    LOG4J_WITHOUT_DATE,
-    LOG4J_WITH_COUNTER_LAST,
-    DOCKER,
-    KUBELET,
-    SYMBOLIC_LINK,
-    HARD_LINK,
-    NO_CURRENT_NAME;
+    LOGROTATE("{file}.{down:1}"),
+    LOGROTATE_COMPRESS("{file}.{down:1}"),
+    LOGROTATE_DELAYCOMPRESS("{file}.{down:1}"),
+    LOGROTATE_DATEEXT(""),
+    LOGBACK("{file}.{yyyy-MM-dd}.{up:0}"),
+    LOG4J_NOMAX("a-1-{MM-dd-yyyy}-{up:1}.txt"),
+    LOG4J_MIN("a-1-{yyyy-MM-dd}-{down:1..1000}.txt"),
+    LOG4J_WITHOUT_DATE("a-1-{up:1}.txt"),
+    LOG4J_WITH_COUNTER_LAST("{file}.{up:1}"),
+    DOCKER("{file}.{down:1}"),
+    KUBELET(""),
+    SYMBOLIC_LINK(""),
+    HARD_LINK("{file}.{yyyyMMdd-HHmmss}"),
+    NO_CURRENT_NAME("");
+
+    final String names;
+
+    Rotator(String names) {
+      this.names = names;
+    }
+
+    boolean skipsDates() {
+      return this == KUBELET || writesDatedFiles() || names.contains("MM-dd");
+    }
 
     /** Returns whether a compressed file gets the modification time of the original. */
     boolean keepsTimes() {
@@ -74,6 +88,13 @@ final class RotatedLog {
   /** The files that the rotator no longer finds, because an operator has decompressed them. */
   private final Set<Path> decompressed = new HashSet<>();
 
+  /** The birth times by the key of the file, because a reused inode would keep its real one. */
+  final Map<Object, FileTime> births = new HashMap<>();
+
+  /** The entries of {@link #rotated} that an operator has deleted. */
+  final Set<Path> lost = new HashSet<>();
+
+  private boolean isBackup;
   private final List<Path> maybeOpen = new ArrayList<>();
   private final Deque<Path> reusable = new ArrayDeque<>();
   private Observer observer = () -> {};
@@ -96,6 +117,16 @@ final class RotatedLog {
 
   Path pattern() {
     return path.resolveSibling("a-1*");
+  }
+
+  /** Returns the settings of the manual for this rotator, with further values to allow. */
+  RotationSettings settings(UnaryOperator<Path> fileSystem, List<String> allowed) {
+    List<String> all = new ArrayList<>(allowed);
+    if (rotator.skipsDates()) {
+      all.add(RotationSettings.MISSING_DATES);
+    }
+    return new RotationSettings(
+        fileSystem.apply(path), fileSystem.apply(pattern()), rotator.names, all);
   }
 
   /** Returns the file that the application writes. */
@@ -155,6 +186,11 @@ final class RotatedLog {
   void rewrite(Path file, byte[] content) throws IOException {
     delete(file);
     touch(Files.write(file, content));
+    recordBirth(file);
+  }
+
+  private void recordBirth(Path file) throws IOException {
+    births.put(Files.getAttribute(file, "fileKey"), FileTime.fromMillis(millis - 1));
   }
 
   private void create(Path file) throws IOException {
@@ -163,6 +199,7 @@ final class RotatedLog {
     }
     Files.write(file, new byte[0]);
     touch(file);
+    recordBirth(file);
   }
 
   private void delete(Path file) throws IOException {
@@ -277,7 +314,7 @@ final class RotatedLog {
 
   private void renumber(int from, Names names) throws IOException {
     for (int index = from; index < rotated.size(); index++) {
-      if (!decompressed.contains(rotated.get(index))) {
+      if (!decompressed.contains(rotated.get(index)) && !lost.contains(rotated.get(index))) {
         observer.look();
         Path name = names.of(rotated.size() - index + 1);
         Path target = isCompressed(index) ? Path.of(name + ".gz") : name;
@@ -288,9 +325,52 @@ final class RotatedLog {
 
   private void rename(Path target) throws IOException {
     observer.look();
+    if (isBackup) {
+      rotated.add(Files.copy(path, target));
+      return;
+    }
     rotated.add(Files.move(path, target));
     observer.look();
     begin();
+  }
+
+  /** Copies the current file to the name that a rotation would give it. */
+  void backUp() throws IOException {
+    isBackup = true;
+    rotate();
+    isBackup = false;
+  }
+
+  /** Deletes a rotated file by hand, so that its name stays free. */
+  void lose(int index) throws IOException {
+    delete(rotated.get(index));
+    rotated.set(index, deleted.resolve("lost-" + ++ticks + ".gz"));
+    lost.add(rotated.get(index));
+  }
+
+  /** Returns whether a later name shows that a file was deleted. */
+  boolean leavesHole(int index) {
+    if (rotator.names.equals(Rotator.LOGROTATE.names)) {
+      return true;
+    }
+    if (index + 1 == rotated.size() || lost.contains(rotated.get(index + 1))) {
+      return false;
+    }
+    // Of the files of one day, only a later one that counts up or an earlier one that counts down
+    // does.
+    int neighbor = rotator == Rotator.LOG4J_MIN ? index - 1 : index + 1;
+    return !rotator.skipsDates()
+        || (rotator.names.contains("MM-dd")
+            && neighbor >= 0
+            && dayOf(index).equals(dayOf(neighbor)));
+  }
+
+  private String dayOf(int index) {
+    return rotated
+        .get(index)
+        .getFileName()
+        .toString()
+        .replaceFirst(".*?([0-9-]{10})[-.][0-9]+(\\.txt|\\.gz|\\.tmp)+$", "$1");
   }
 
   boolean isCompressed(int index) {
@@ -365,7 +445,7 @@ final class RotatedLog {
   /** Deletes the oldest file, unless the rotator no longer finds it. */
   void deleteOldest() throws IOException {
     Path oldest = rotated.remove(0);
-    if (!decompressed.contains(oldest)) {
+    if (!decompressed.contains(oldest) && !lost.contains(oldest)) {
       delete(oldest);
     }
   }

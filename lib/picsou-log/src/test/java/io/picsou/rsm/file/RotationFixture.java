@@ -9,9 +9,8 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.file.RotatedLog.Rotator;
 import io.picsou.rsm.internal.FileOffset;
-import java.io.ByteArrayOutputStream;
+import io.picsou.rsm.internal.rotation.RotationSettings;
 import java.io.IOException;
-import java.io.PrintStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -30,6 +29,8 @@ abstract class RotationFixture {
   FileOffset offset = FileOffset.after(0);
   Map<String, ?> fields = Map.of();
   private long now;
+  private String names = Rotator.LOGROTATE.names;
+  private List<String> allowed = List.of();
 
   @BeforeEach
   void readTheFirstFile(@TempDir Path directory) throws Exception {
@@ -48,11 +49,19 @@ abstract class RotationFixture {
     if (reader != null) {
       reader.close();
     }
-    reader = open(log.path, log.pattern(), offset, fields);
+    RotationSettings settings = new RotationSettings(log.path, log.pattern(), names, allowed);
+    reader = open(settings, offset, fields);
   }
 
-  RotationFollower open(Path path, Path pattern, FileOffset after, Map<String, ?> further) {
-    return new RotationFollower(path, pattern, after, further, Disk.LOCAL, () -> now);
+  RotationFollower open(RotationSettings settings, FileOffset after, Map<String, ?> further) {
+    return new RotationFollower(settings, after, further, Disk.LOCAL, () -> now);
+  }
+
+  /** Restarts with other settings. */
+  void declare(String template, String... allow) {
+    names = template;
+    allowed = List.of(allow);
+    restart();
   }
 
   /** Restarts with an offset that an operator has written. */
@@ -98,19 +107,6 @@ abstract class RotationFixture {
 
   static String numbered(int first, int last) {
     return IntStream.rangeClosed(first, last).mapToObj(line -> line + "\n").collect(joining());
-  }
-
-  /** Reads, and returns the warnings that were logged meanwhile. */
-  List<String> readWarnings() throws InterruptedException {
-    PrintStream original = System.err;
-    ByteArrayOutputStream logged = new ByteArrayOutputStream();
-    System.setErr(new PrintStream(logged, true, UTF_8));
-    try {
-      read();
-    } finally {
-      System.setErr(original);
-    }
-    return logged.toString(UTF_8).lines().filter(line -> line.contains("WARN")).toList();
   }
 
   Path named(String suffix) {

@@ -1,6 +1,7 @@
 package io.picsou.rsm.file;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
+import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.entry.Entry;
@@ -8,6 +9,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.rsm.file.RotatedLog.Rotator;
 import io.picsou.rsm.internal.CopyOfLog;
 import io.picsou.rsm.internal.FileOffset;
+import io.picsou.rsm.internal.rotation.RotationSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -26,11 +28,13 @@ import org.junit.jupiter.api.io.TempDir;
 /**
  * Appends to a text log, rotates it as each {@link Rotator} does, and restarts and kills its source
  * and its sink at random. The rotator takes steps between any two file operations of the source.
- * Files begin with equal headers, get the inodes of deleted ones or of another volume, and are
- * decompressed, copied and deleted. A second reader repeats lines from a recorded offset. The
- * segments of the copy must always join up to a prefix of what was written, and in the end to all
- * of it, unless an unread file was deleted. {@code picsou.histories} and {@code picsou.first}
- * select the histories.
+ * Files begin with equal headers, and get the inodes of deleted ones or of another volume. A second
+ * reader repeats lines from a recorded offset. The segments of the copy must always join up to a
+ * prefix of what was written, and in the end to all of it.
+ *
+ * <p>In some histories, an operator also deletes, empties, decompresses and copies files. The
+ * source may then fail. Only the deletions that the manual calls undetectable are left out. {@code
+ * picsou.histories} and {@code picsou.first} select the histories.
  */
 @Tag("seeded")
 class RotationHistoryTest {
@@ -40,19 +44,14 @@ class RotationHistoryTest {
 
   @Test
   void theConcatenatedFilesOfBothSidesAreEqual(@TempDir Path directory) throws Exception {
-    runHistories(directory, FIRST, ROTATORS);
-  }
-
-  /** In this history, a compression ends between two reads of the compressed file. */
-  @Test
-  void aFileIsNotCopiedAgainFromItsArchive(@TempDir Path directory) throws Exception {
-    runHistories(directory, 101, 1);
+    runHistories(directory, FIRST, 2 * ROTATORS);
   }
 
   @Test
   @Tag("slow")
   void theSameHoldsForFurtherHistories(@TempDir Path directory) throws Exception {
-    runHistories(directory, FIRST + ROTATORS, Integer.getInteger("picsou.histories", 3 * ROTATORS));
+    runHistories(
+        directory, FIRST + 2 * ROTATORS, Integer.getInteger("picsou.histories", 3 * ROTATORS));
   }
 
   private static void runHistories(Path directory, long first, int count) throws Exception {
@@ -75,7 +74,13 @@ class RotationHistoryTest {
     private final Rotator rotator;
     private final RotatedLog log;
     private final String header;
-    private final boolean deletesUnreadFiles;
+    private final boolean hasOperator;
+
+    /** A decompressed file keeps its counter, so it could fill the hole of a deleted one. */
+    private final boolean decompresses;
+
+    private final boolean hasBirthTimes;
+    private final List<String> allowed = new ArrayList<>();
     private final Path copy;
     private final StringBuilder written = new StringBuilder();
     private final StringBuilder deletedFromCopy = new StringBuilder();
@@ -88,7 +93,7 @@ class RotationHistoryTest {
     private RotationFollower source;
     private CopyOfLog sink;
     private long now;
-    private boolean hasLostLines;
+    private boolean isDamaged;
     private boolean hasStopped;
 
     /** Whether the offset is that of a remedy, which must be replaced before a rotation. */
@@ -116,11 +121,22 @@ class RotationHistoryTest {
       List<Rotator> rotators = List.of(Rotator.values());
       rotator = rotators.get(Math.floorMod(seed, rotators.size()));
       log = new RotatedLog(Files.createDirectory(directory), rotator);
-      header = List.of("", "id,state\n", "column,".repeat(50) + "\n").get(random.nextInt(3));
-      deletesUnreadFiles = random.nextInt(4) == 0;
+      boolean repeatsLines = random.nextBoolean();
+      header =
+          repeatsLines
+              ? List.of("", "id,state\n", "column,".repeat(50) + "\n").get(random.nextInt(3))
+              : "";
+      if (repeatsLines) {
+        allowed.add(RotationSettings.HEADERS);
+      }
+      if (random.nextBoolean()) {
+        allowed.add(RotationSettings.EMPTY_FILES);
+      }
+      hasOperator = random.nextBoolean();
+      decompresses = random.nextInt(3) == 0;
+      hasBirthTimes = random.nextInt(4) > 0;
       hasTwoVolumes = random.nextInt(3) == 0;
-      // The manual says that the times are needed for fileIndex="min", and for decompressed files.
-      copiesFolders = rotator != Rotator.LOG4J_MIN && random.nextInt(3) == 0;
+      copiesFolders = random.nextInt(3) == 0;
       copy = directory.resolve("copy");
     }
 
@@ -143,7 +159,7 @@ class RotationHistoryTest {
           case 6 -> restart();
           case 7 -> removeOldFiles();
           case 8 -> stayStopped();
-          case 9 -> decompress();
+          case 9 -> operate();
           case 10 -> readAgain();
           default -> transfer();
         }
@@ -174,7 +190,8 @@ class RotationHistoryTest {
     @Override
     public String toString() {
       List<Path> names = log.rotated.stream().map(Path::getFileName).toList();
-      return "%s, %s after the lines %s, with %s".formatted(rotator, names, linesAtRotation, read);
+      return "%s, %s, %s after the lines %s, with %s"
+          .formatted(rotator, allowed, names, linesAtRotation, read);
     }
 
     void close() {
@@ -193,7 +210,9 @@ class RotationHistoryTest {
       StringBuilder text = new StringBuilder();
       for (int line = random.nextInt(8); line >= 0; line--) {
         text.append(
-            random.nextBoolean() ? "same" : "x".repeat(random.nextInt(200)) + written.length());
+            allowed.contains(RotationSettings.HEADERS) && random.nextBoolean()
+                ? "same"
+                : "<" + written.length() + "-" + line + ">" + "x".repeat(random.nextInt(200)));
         text.append(line > 0 || random.nextInt(5) > 0 ? "\n" : "");
       }
       write(text.toString());
@@ -213,6 +232,7 @@ class RotationHistoryTest {
         }
         rotate(() -> {});
         removeOldFiles();
+        operate();
         log.freeInodes();
       }
       if (copiesFolders && random.nextInt(3) == 0) {
@@ -228,6 +248,10 @@ class RotationHistoryTest {
 
     /** Gives each compressed file the inode that the current file has on its own volume. */
     private void changeAttributes(Path file, Map<String, Object> attributes) throws IOException {
+      Object birth = hasBirthTimes ? log.births.get(attributes.get("fileKey")) : null;
+      attributes.computeIfPresent(
+          "creationTime",
+          (name, real) -> birth == null ? attributes.get("lastModifiedTime") : birth);
       if (hasTwoVolumes && file.toString().endsWith(".gz") && Files.exists(log.path)) {
         Object current = Files.getAttribute(log.path, "unix:ino");
         boolean isTaken = archiveInodes.containsValue(current);
@@ -312,33 +336,74 @@ class RotationHistoryTest {
           }
         }
       } catch (ReplacedLogException e) {
-        assertThat(end).as("%s", e).isLessThanOrEqualTo(linesDeleted);
+        assertThat(isDamaged || end <= linesDeleted).as("%s", e).isTrue();
       }
     }
 
-    private void decompress() throws IOException {
+    /** Touches a file, or in some histories does something after which the source may fail. */
+    private void operate() throws IOException {
       int index = random.nextInt(1 + log.rotated.size()) - 1;
-      // A file that no rotator deletes hides the deletion of later ones, as the manual says.
       if (index < 0
-          || deletesUnreadFiles
-          || copiesFolders
           || committed.position().sequence() == 0
-          || !log.isCompressed(index)) {
+          || log.lost.contains(log.rotated.get(index))) {
         return;
       }
-      if (rotator == Rotator.KUBELET) {
-        return; // The file would get the time of its late compression, which stops the source.
-      }
-      if (rotator == Rotator.LOGBACK && index == log.rotated.size() - 1) {
-        log.interruptCompression();
-      } else if (log.rotated.size() - index > 1) {
-        log.decompress(index);
+      Path file = log.rotated.get(index);
+      boolean isPassed = linesAtRotation.get(index) < committed.position().sequence();
+      boolean isDetectable = isPassed || !mayBeMistaken();
+      int action = hasOperator ? random.nextInt(8) : random.nextInt(2);
+      isDamaged |= action > 1;
+      switch (action) {
+        case 0 -> log.touch(file);
+        case 1 -> {
+          if (rotator == Rotator.LOGBACK
+              && index == log.rotated.size() - 1
+              && log.isCompressed(index)) {
+            log.interruptCompression();
+          }
+        }
+        case 2, 3 -> {
+          if (!decompresses && isDetectable && (isPassed || log.leavesHole(index))) {
+            log.lose(index);
+          }
+        }
+        case 4 -> {
+          if (isDetectable
+              && (isPassed
+                  || log.isCompressed(index)
+                  || !allowed.contains(RotationSettings.EMPTY_FILES))) {
+            log.touch(Files.write(file, new byte[0]));
+          }
+        }
+        case 5 -> {
+          if (!rotator.writesDatedFiles()
+              && !allowed.contains(RotationSettings.HEADERS)
+              && Files.size(log.path) > 0) {
+            log.pass(Duration.ofMinutes(5));
+            log.backUp();
+            linesAtRotation.add(lines());
+          }
+        }
+        case 6 -> Files.copy(file, Path.of(file + ".bak"), REPLACE_EXISTING);
+        default -> {
+          if (decompresses
+              && log.isCompressed(index)
+              && log.rotated.size() - index > 1
+              && Files.size(file) > 0) {
+            log.decompress(index);
+          }
+        }
       }
     }
 
     private void rotate(RotatedLog.Observer beforeStep) throws IOException {
-      if (random.nextInt(4) == 0) {
-        log.nextDay();
+      if (Files.size(log.written()) == 0 && !allowed.contains(RotationSettings.EMPTY_FILES)) {
+        return;
+      }
+      if (random.nextInt(4) == 0 && rotator.skipsDates()) {
+        for (int days = random.nextInt(3); days >= 0; days--) {
+          log.nextDay();
+        }
       }
       log.pass(Duration.ofMinutes(5));
       log.rotate(beforeStep);
@@ -372,13 +437,7 @@ class RotationHistoryTest {
     private void onStop(ReplacedLogException stop) {
       source.close();
       finishRotating();
-      // Unusual counters need the previous file, or the times of several files with content.
-      boolean isUnusual =
-          rotator == Rotator.LOG4J_MIN || rotator == Rotator.LOG4J_WITH_COUNTER_LAST;
-      boolean isUndecided = stop.getMessage().contains("Neither the names nor");
-      if (hasLostLines
-          || (isUndecided && (wasCopied || isUnusual))
-          || (isUnusual && linesDeleted > 0 && stop.getMessage().contains("is gone"))) {
+      if (isDamaged) {
         hasStopped = true;
         return;
       }
@@ -390,12 +449,7 @@ class RotationHistoryTest {
       if (stop.getMessage().contains("If you have decompressed")) {
         fields.remove("inode");
       } else if (stop.getMessage().contains("may only begin alike")) {
-        assertThat(read.position().position()).as("%s", stop).isLessThan(256 + header.length());
-        boolean hasPredecessor =
-            linesAtRotation.subList(0, index).stream().anyMatch(n -> n > linesDeleted);
-        boolean hadOnlyHeader =
-            ((Number) fields.get("previous_size")).longValue() == header.length();
-        assertThat(!hasPredecessor || wasCopied || (hadOnlyHeader && !rotator.keepsTimes()))
+        assertThat(allowed.contains(RotationSettings.HEADERS) || wasCopied || !hasBirthTimes)
             .as("%s", stop)
             .isTrue();
         fields.put("file", file.getFileName().toString());
@@ -434,8 +488,7 @@ class RotationHistoryTest {
 
     private RotationFollower open(Offset offset) {
       return new RotationFollower(
-          files.wrap(log.path),
-          files.wrap(log.pattern()),
+          log.settings(files::wrap, allowed),
           offset.position(),
           offset.fields(),
           Disk.LOCAL,
@@ -457,8 +510,8 @@ class RotationHistoryTest {
       long sequence = committed.position().sequence();
       if (linesAtRotation.size() > 1 && sequence > 0 && random.nextBoolean()) {
         boolean isPassed = linesAtRotation.get(0) < sequence;
-        if (isPassed || (deletesUnreadFiles && !mayBeMistaken())) {
-          hasLostLines |= !isPassed;
+        if (isPassed || (hasOperator && !mayBeMistaken())) {
+          isDamaged |= !isPassed;
           log.deleteOldest();
           linesDeleted = linesAtRotation.remove(0);
         }
@@ -475,7 +528,7 @@ class RotationHistoryTest {
       }
     }
 
-    /** The manual lists this limit: another file can be taken for that of the committed offset. */
+    /** Nothing can tell a deleted file from a later one that begins with the same lines. */
     private boolean mayBeMistaken() {
       long first = ((Number) committed.fields().get("first")).longValue();
       List<String> lines =
@@ -486,7 +539,9 @@ class RotationHistoryTest {
               .skip(first - 1)
               .toList();
       boolean isInHeader = first > 1 && committed.position().position() == header.length();
-      return !isInHeader && lines.stream().skip(1).noneMatch(line -> line.matches(".*[0-9]"));
+      return allowed.contains(RotationSettings.HEADERS)
+          && !isInHeader
+          && lines.stream().skip(1).noneMatch(line -> line.contains(">"));
     }
 
     private String copied() throws IOException {

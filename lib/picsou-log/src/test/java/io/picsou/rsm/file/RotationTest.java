@@ -21,13 +21,15 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * A source follows a rotated text log, or stops before the lines that it cannot prove to be next.
  */
 class RotationTest extends RotationFixture {
+  /** The lowest 26 bits of the CRC-32 of the lines "id,state" and "2". */
+  private static final long CHECKSUM_OF_FIRST_FILE = 0x11f0bdf;
+
   @Test
   void theOldFileIsReadUntilTheNewOneHasContent() throws Exception {
     log.rotate();
@@ -43,7 +45,7 @@ class RotationTest extends RotationFixture {
   void aRestartFindsItsFileAmongOthersThatBeginAlike() throws Exception {
     log.append("1\n");
     rotateAndAppend("id,state\n2\n", "", "id,state\n3\n");
-    restart();
+    declare("{file}.{down:1}", "empty-files");
     assertThat(reader.unreadBytes()).isPositive();
 
     assertThat(read()).containsExactly("id,state", "1", "id,state", "2", "id,state", "3");
@@ -65,7 +67,7 @@ class RotationTest extends RotationFixture {
     log.append("1\n");
     rotateAndAppend("id,state\n2\n", "id,state\n3\n");
     log.compress(0);
-    fields = Map.of("first", 1, "inode", inode(log.path));
+    fields = Map.of("first", 1, "inode", inode(log.path), "created", 1);
     restart();
 
     assertStopsBefore(2, "may only begin alike");
@@ -76,8 +78,7 @@ class RotationTest extends RotationFixture {
     rotateAndAppend("2\n", "3\n", "4\n");
     Path middle = log.rotated.get(1);
     Path backup = Files.move(middle, middle.resolveSibling("backup"));
-    assertStopsBefore(2, "is gone");
-
+    assertStopsBefore(2, "A file is missing between");
     Files.move(backup, middle);
     restart();
     assertThat(read()).containsExactly("id,state", "2", "3", "4");
@@ -90,7 +91,7 @@ class RotationTest extends RotationFixture {
     for (int index = 0; index < 3; index++) {
       log.compress(index);
     }
-    restart();
+    declare("{file}.{down:1}", "empty-files");
 
     assertThat(read())
         .containsExactly("id,state", "2", "x".repeat(700_000), "unfinished", "5", "6");
@@ -98,6 +99,7 @@ class RotationTest extends RotationFixture {
 
   @Test
   void aBacklogOfFilesIsReadWithoutWaiting() throws Exception {
+    declare("{file}.{up:1}");
     Files.move(log.path, Path.of(log.path + ".9900"));
     for (int counter = 9_901; counter <= 10_100; counter++) {
       log.append(Path.of(log.path + "." + counter), counter + "\n");
@@ -132,6 +134,7 @@ class RotationTest extends RotationFixture {
 
   @Test
   void membersThatAreAppendedToAGzipFileAreRead() throws Exception {
+    declare("");
     Files.delete(log.path);
     Path file = Files.write(named(".20270103.gz"), RotatedLog.gzip("1\n".getBytes(UTF_8)));
     restartAt(0, Map.of());
@@ -150,9 +153,6 @@ class RotationTest extends RotationFixture {
     Files.delete(log.rotated.get(1));
     log.touch(Files.createFile(named(".1" + suffix)));
     assertStopsBefore(2, "a-1.txt.1" + suffix + " is incomplete or damaged");
-
-    restartAt(0, Map.of());
-    assertThat(read()).containsExactly("3");
   }
 
   @Test
@@ -172,13 +172,16 @@ class RotationTest extends RotationFixture {
   @Test
   void aFinishedFileMayBeCompressedInAnotherFormat() throws Exception {
     rotateAndAppend("2\n");
-    toXz(log.rotated.get(0));
+    read();
+    rotateAndAppend("3\n");
+    toXz(log.rotated.get(1));
 
-    assertThat(read()).containsExactly("id,state", "2");
+    assertThat(read()).containsExactly("id,state", "2", "3");
   }
 
   @Test
   void theFileOfAQuietLogMayBeDeletedWhileItIsOpen() throws Exception {
+    declare("{file}.{down:1}", "empty-files");
     for (int rotation = 0; rotation < 5; rotation++) {
       log.rotate();
       if (rotation > 0) {
@@ -209,142 +212,12 @@ class RotationTest extends RotationFixture {
   }
 
   @Test
-  void aBackupOfAFileIsNotRead() throws Exception {
-    rotateAndAppend("2\n", "3\n");
-    log.touch(Files.copy(log.rotated.get(0), Path.of(log.rotated.get(0) + ".bak")));
-    restart();
-
-    assertThat(read()).containsExactly("id,state", "2", "3");
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"a-1.txt.1.errors", "a-1-audit.txt.1", "a-10.txt.1"})
-  void aFileOfAnotherLogStopsTheSource(String name) throws Exception {
-    rotateAndAppend("2\n");
-    log.append(log.path.resolveSibling(name), "other\n");
-
-    assertStopsBefore(2, name + " matches file.rotated.pattern, but");
-  }
-
-  @ParameterizedTest
-  @CsvSource({"false, 0", "false, 1", "true, 0", "true, 1"})
-  void aBackupWithADateIsNotRead(boolean isCompressed, int rotations) throws Exception {
-    rotateAndAppend(numbered(2, 4));
-    read();
-    log.append(numbered(5, 6));
-    byte[] bytes = Files.readAllBytes(log.path);
-    Path backup = Path.of(log.path + ".20270103" + (isCompressed ? ".gz" : ""));
-    log.touch(Files.write(backup, isCompressed ? RotatedLog.gzip(bytes) : bytes));
-    log.append(numbered(7, 8));
-    for (int rotation = 0; rotation < rotations; rotation++) {
-      log.rotate();
-    }
-    log.append(numbered(9, 10));
-    restart();
-
-    assertThat(read()).hasSize(10).endsWith("10");
-  }
-
-  @Test
-  void aBackupOfARotatedFileIsNotRead() throws Exception {
-    rotateAndAppend(numbered(2, 20), "21\n");
-    log.touch(Files.copy(log.rotated.get(1), Path.of(log.rotated.get(1) + ".20270103")));
-    restart();
-
-    assertThat(read()).hasSize(21);
-  }
-
-  @Test
-  void theLogDoesNotBeginWithABackup() throws Exception {
-    log.append(numbered(2, 20));
-    log.touch(Files.copy(log.path, Path.of(log.path + ".20270103")));
-    log.append("21\n");
-    restartAt(0, Map.of());
-
-    assertThat(read()).hasSize(21);
-  }
-
-  @Test
-  void aBackupThatIsNamedLikeTheRotatedFilesIsNotTakenForTheOriginal() throws Exception {
-    Files.move(log.path, Path.of(log.path + "-20270102"));
-    log.append(numbered(2, 20));
-    read();
-    log.touch(Files.copy(log.path, Path.of(log.path + "-20270103")));
-    log.append("21\n");
-    restart();
-
-    assertThat(read()).hasSize(21);
-  }
-
-  @Test
-  void aCounterMayContinueInTheNextPeriodWithoutACurrentFile() throws Exception {
-    Files.move(log.path, Path.of(log.path + ".2027-01-02-1"));
-    log.append(Path.of(log.path + ".2027-01-03-2"), "2\n");
-
-    assertThat(read()).containsExactly("id,state", "2");
-  }
-
-  @Test
   void theOnlyFileThatLog4jHasLeftIsNoGap() throws Exception {
+    declare("a-1-{up:1}.txt");
     Files.move(log.path, log.path.resolveSibling("a-1-2.txt"));
     log.append("2\n");
 
     assertThat(read()).containsExactly("id,state", "2");
-  }
-
-  @Test
-  void anInodeDoesNotDecideAnOffsetOfRelease170BetweenEqualSizes() throws Exception {
-    log.append("2\n");
-    rotateAndAppend("id,state\n");
-    read();
-    Map<String, Object> old = new HashMap<>(fields);
-    log.append("4\n");
-    rotateAndAppend("id,state\n6\n", "id,state\n");
-    log.compress(0);
-    log.compress(1);
-    old.putAll(Map.of("previous_inode", inode(log.rotated.get(2)), "inode", inode(log.path)));
-    fields = old;
-    restart();
-
-    assertStopsBefore(4, "may only begin alike");
-  }
-
-  @Test
-  void aNewPeriodMustBeginWithItsFirstCounter() throws Exception {
-    Files.move(log.path, Path.of(log.path + ".2027-01-02.1"));
-    log.append(Path.of(log.path + ".2027-01-03.2"), "3\n");
-    log.append("4\n");
-
-    assertStopsBefore(2, "is gone");
-  }
-
-  @Test
-  void anHourWithoutAFileIsNoGap() throws Exception {
-    Files.move(log.path, Path.of(log.path + ".2027-01-02_11"));
-    log.append(Path.of(log.path + ".2027-01-02_13"), "2\n");
-    log.append(Path.of(log.path + ".2027-01-03_07"), "3\n");
-    log.append("4\n");
-
-    assertThat(read()).containsExactly("id,state", "2", "3", "4");
-  }
-
-  @Test
-  void theLogBeginsAfterAGapInItsHistory() throws Exception {
-    rotateAndAppend("2\n", "3\n", "4\n", "5\n");
-    log.compress(2);
-    Files.delete(log.rotated.get(1));
-    restartAt(0, Map.of());
-
-    assertThat(read()).containsExactly("3", "4", "5");
-  }
-
-  @Test
-  void theLogBeginsAfterFilesInAnotherFormat() throws Exception {
-    rotateAndAppend("2\n", "3\n");
-    toXz(log.rotated.get(0));
-    restartAt(0, Map.of());
-
-    assertThat(read()).containsExactly("2", "3");
   }
 
   @Test
@@ -396,37 +269,6 @@ class RotationTest extends RotationFixture {
       builder.add(Frame.of(List.of(Entry.of(at + 1, lines.get(at).getBytes(UTF_8)))));
     }
     return builder.build();
-  }
-
-  /** Release 1.7.0 records the inode of the previous file. */
-  @Test
-  void anOffsetOfRelease170ContinuesAfterRotations() throws Exception {
-    log.append("2\n");
-    rotateAndAppend("id,state\n");
-    read();
-    Map<String, Object> old = new HashMap<>(fields);
-    old.put("previous_inode", inode(log.rotated.get(0)));
-    log.append("four\n");
-    rotateAndAppend("id,state\n", "id,state\n");
-    log.compress(0);
-    log.compress(1);
-    old.put("inode", inode(log.path));
-    fields = old;
-    restart();
-
-    assertThat(read()).containsExactly("id,state", "2", "id,state", "four", "id,state", "id,state");
-  }
-
-  /** A task can move back to a worker of that release during a rolling upgrade. */
-  @Test
-  void offsetsHaveOnlyTheFieldsThatRelease170Accepts() throws Exception {
-    rotateAndAppend("2\n");
-    read();
-
-    assertThat(fields.keySet())
-        .containsExactlyInAnyOrder(
-            "first", "inode", "previous_inode", "previous_size", "fingerprint");
-    assertThat((Long) fields.get("previous_inode")).isBetween(1L << 52, (1L << 53) - 1);
   }
 
   @Test
@@ -522,5 +364,28 @@ class RotationTest extends RotationFixture {
     restart();
 
     assertThat(read()).isEqualTo(numbered(1, 101).lines().toList());
+  }
+
+  /** 1.7.0 stores the inode of the previous file, and 1.8.0 and 1.9.0 its checksum and its time. */
+  @ParameterizedTest
+  @ValueSource(longs = {4711, 1L << 52 | CHECKSUM_OF_FIRST_FILE << 26 | 12345})
+  void anOffsetOfAnEarlierReleaseFindsItsFileAmongOthersWithTheSameHeader(long previous)
+      throws Exception {
+    log.append("2\n");
+    rotateAndAppend("id,state\n");
+    read();
+    log.append("four\n");
+    rotateAndAppend("id,state\nsix\n", "id,state\n");
+    log.compress(0);
+    log.compress(1);
+    fields =
+        Map.of(
+            "first", 3, "inode", inode(log.path), "previous_inode", previous, "previous_size", 11);
+    restart();
+
+    assertThat(read())
+        .containsExactly("id,state", "2", "id,state", "four", "id,state", "six", "id,state");
+    assertThat(fields)
+        .containsOnlyKeys("first", "inode", "created", "previous_size", "listing", "fingerprint");
   }
 }

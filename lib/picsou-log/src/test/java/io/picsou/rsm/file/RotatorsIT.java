@@ -14,15 +14,16 @@ import ch.qos.logback.core.util.FileSize;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.internal.FileOffset;
+import io.picsou.rsm.internal.rotation.RotationSettings;
 import io.picsou.testkit.InstalledProgram;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
-import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -73,16 +74,35 @@ class RotatorsIT {
     default void close() {}
   }
 
-  /** The first quoted text of each column in a row of the manual's table. */
-  private record Row(String names, String pattern, String setting) {
+  /** The quoted texts in a row of the manual's table. */
+  private record Row(List<String> needs, String pattern, String names, List<String> allowed) {
     static Row of(String rotator) throws IOException {
-      List<String> columns =
+      List<List<String>> columns =
           Files.readAllLines(CHECKOUT.resolve("docs/connectors/rotation.md")).stream()
-              .filter(line -> line.startsWith("| " + rotator + " |"))
-              .flatMap(Pattern.compile(" \\| ")::splitAsStream)
-              .map(column -> column.replaceFirst("[^`]*(?:`([^`]*)`.*)?", "$1"))
+              .filter(line -> line.matches("\\| " + Pattern.quote(rotator) + " [|(].*"))
+              .flatMap(line -> Arrays.stream(line.split("\\|", -1)))
+              .map(column ->
+                  Pattern.compile("`([^`]*)`")
+                      .matcher(column)
+                      .results()
+                      .map(text -> text.group(1))
+                      .toList())
               .toList();
-      return new Row(columns.get(1), columns.get(2), columns.get(3));
+      List<String> allowed =
+          columns.get(5).stream().flatMap(Pattern.compile(",")::splitAsStream).toList();
+      return new Row(columns.get(2), columns.get(3).get(0), columns.get(4).get(0), allowed);
+    }
+
+    Row withNames(String other) {
+      return new Row(needs, pattern, other, allowed);
+    }
+
+    String filePattern() {
+      return needs.get(0);
+    }
+
+    String strategy() {
+      return needs.size() > 1 ? needs.get(1) : "";
     }
   }
 
@@ -96,11 +116,11 @@ class RotatorsIT {
   }
 
   private void start(Row row) {
-    Path pattern = directory.resolve(row.pattern());
+    RotationSettings settings =
+        new RotationSettings(log(), directory.resolve(row.pattern()), row.names(), row.allowed());
     // The source's waits are ten times shorter, which only makes its races more likely.
     source =
-        new RotationFollower(
-            log(), pattern, offset, fields, Disk.LOCAL, () -> 10 * System.nanoTime());
+        new RotationFollower(settings, offset, fields, Disk.LOCAL, () -> 10 * System.nanoTime());
   }
 
   private static String line(int number) {
@@ -175,7 +195,7 @@ class RotatorsIT {
     SizeAndTimeBasedRollingPolicy<String> policy = new SizeAndTimeBasedRollingPolicy<>();
     policy.setContext(context);
     policy.setParent(appender);
-    policy.setFileNamePattern(directory + "/" + row.names());
+    policy.setFileNamePattern(directory + "/" + row.filePattern());
     policy.setMaxFileSize(FileSize.valueOf(FILE_SIZE));
     // There is no maxHistory. The cleanups of rapid rotations would share a calendar that is not
     // thread-safe, and Logback would then sometimes delete the files of the current day.
@@ -200,58 +220,39 @@ class RotatorsIT {
   @ValueSource(strings = {"Log4j 2", "Log4j 2 without a date"})
   void log4j(String rotator) throws Exception {
     Row row = Row.of(rotator);
-    try (Application application = log4j(row.names(), row.setting())) {
+    try (Application application = log4j(row.filePattern(), row.strategy())) {
       follow(application, row);
     }
   }
 
-  /** Release 1.7.0 has advised this setting. */
   @Test
   void log4jThatCountsDown() throws Exception {
-    Row row = Row.of("Log4j 2");
-    try (Application application = log4j(row.names(), "fileIndex=\"min\"")) {
+    Row row = Row.of("Log4j 2").withNames("app-{yyyy-MM-dd}-{down:1..30}.log");
+    try (Application application = log4j(row.filePattern(), "fileIndex=\"min\" max=\"30\"")) {
       follow(application, row);
     }
   }
 
   @Test
   void log4jWithoutTheManualsSettingDeletesFilesOfABusyDay() throws Exception {
-    Row row = Row.of("Log4j 2");
+    Row row = Row.of("Log4j 2").withNames("app-{yyyy-MM-dd}-{up:1..7}.log");
     Files.writeString(log(), "yesterday\n");
     written.add("yesterday");
     start(row);
     readAll();
     source.close();
+    source = null;
     Files.write(
         directory.resolve("app-2020-01-01-1.log.gz"), RotatedLog.gzip(Files.readAllBytes(log())));
     Files.delete(log());
     // A fixed date keeps midnight from dividing the files.
     try (Application application = log4j("app-2020-01-02-%i.log.gz", "")) {
-      for (int file = 0; file < 11; file++) {
-        write(application, 1);
-        separateModificationTimes();
-      }
+      write(application, 11);
     }
     start(row);
 
-    assertThatThrownBy(this::readAll).hasMessageContaining(row.setting());
+    assertThatThrownBy(this::readAll).hasMessageContaining(row.strategy());
     assertThat(read).containsExactly("yesterday");
-  }
-
-  /**
-   * Waits for Log4j's compression, and for a tick of the kernel's clock, which takes up to 10 ms.
-   * Only different times show in which direction the files of a new log are counted.
-   */
-  private void separateModificationTimes() throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
-    boolean isCompressing;
-    do {
-      try (DirectoryStream<Path> plain = Files.newDirectoryStream(directory, "app-*.log")) {
-        isCompressing = plain.iterator().hasNext();
-      }
-      TimeUnit.MILLISECONDS.sleep(20);
-    } while (isCompressing && System.nanoTime() - deadline < 0);
-    assertThat(isCompressing).isFalse();
   }
 
   /** No row of the manual has these names, whose counters go the other way than logrotate's. */
@@ -259,7 +260,7 @@ class RotatorsIT {
   void log4jWithTheCounterLast() throws Exception {
     try (Application application = log4j("app.log.%i.gz", "")) {
       write(application, 1);
-      Row row = new Row("", "app.log*", "");
+      Row row = new Row(List.of(), "app.log*", "{file}.{up:1}", List.of());
       start(row);
       // Log4j 2 keeps seven files, so it renumbers them from the third round on.
       for (int files : List.of(3, 3, 3, 6)) {
@@ -288,7 +289,7 @@ class RotatorsIT {
     start(row);
     try (Application application =
         switch (rotator) {
-          case "Log4j 2" -> log4j(row.names(), row.setting());
+          case "Log4j 2" -> log4j(row.filePattern(), row.strategy());
           case "logrotate" ->
               logrotate(etc, log() + " {\nrotate 20\ncreate\ncompress\n}", Duration.ZERO);
           default -> logback(row);
@@ -357,11 +358,8 @@ class RotatorsIT {
             context, new ConfigurationSource(new ByteArrayInputStream(xml.getBytes(UTF_8)))));
     return new Application() {
       @Override
-      public void log(String line) throws IOException, InterruptedException {
+      public void log(String line) {
         context.getRootLogger().info(line);
-        if (source == null && written.size() % LINES_PER_FILE == 0) {
-          separateModificationTimes();
-        }
       }
 
       @Override
@@ -371,20 +369,28 @@ class RotatorsIT {
     };
   }
 
-  /**
-   * The first is logrotate's own main file. Its dates get seconds here, so that the test need not
-   * take days.
-   */
+  /** The second main file is that of Red Hat, whose dates the example turns off. */
   @Tag("slow")
   @ParameterizedTest
-  @ValueSource(strings = {"weekly\nrotate 4\ncreate\ndateext\ndateformat -%Y%m%d-%s", ""})
+  @ValueSource(strings = {"", "weekly\nrotate 4\ncreate\ndateext"})
   void logrotate(String mainFile, @TempDir Path etc) throws Exception {
     Row row = Row.of("logrotate");
     String example = Files.readString(CHECKOUT.resolve("examples/logrotate/orders"));
-    assertThat(example).contains(row.setting());
+    assertThat(example).contains(row.needs());
     String rules = mainFile + "\n" + example.replace("/tmp/picsou/a-?.txt", log().toString());
 
-    follow(logrotate(etc, rules, Duration.ofSeconds(mainFile.isEmpty() ? 0 : 1)), row);
+    follow(logrotate(etc, rules, Duration.ZERO), row);
+  }
+
+  /** The dates get seconds here, so that the test need not take days. */
+  @Tag("slow")
+  @Test
+  void logrotateWithDates(@TempDir Path etc) throws Exception {
+    Row row = Row.of("logrotate, otherwise with `dateext`").withNames("{file}-{yyyyMMdd}-{epoch}");
+    String rules =
+        log() + " {\nrotate 14\ncreate\nnotifempty\ncompress\ndateext\ndateformat -%Y%m%d-%s\n}";
+
+    follow(logrotate(etc, rules, Duration.ofSeconds(1)), row);
   }
 
   private Application logrotate(Path etc, String rules, Duration pause) throws IOException {

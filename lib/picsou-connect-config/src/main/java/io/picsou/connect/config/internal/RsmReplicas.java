@@ -56,7 +56,7 @@ public final class RsmReplicas {
                     range::toString),
                 ConfigDef.Importance.HIGH,
                 "Number of replicas that the connector runs. Replica i uses partition i of the"
-                    + " topic, and {replica} stands for i in file.path, file.rotated.pattern and the settings of your"
+                    + " topic, and {replica} stands for i in file.path, file.rotated.* and the settings of your"
                     + " reader or applier. If empty, the connector is one replica, and {replica}"
                     + " has no special meaning.");
     return new SettingsGroup("Replicas", definition, rules);
@@ -88,7 +88,7 @@ public final class RsmReplicas {
 
   private static boolean takesPlaceholder(String key) {
     return key.equals(PATH)
-        || key.equals("file.rotated.pattern")
+        || key.startsWith("file.rotated.")
         || key.startsWith("reader.")
         || key.startsWith("applier.");
   }

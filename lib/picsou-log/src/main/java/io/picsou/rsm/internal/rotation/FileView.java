@@ -23,20 +23,9 @@ import java.util.zip.ZipException;
  * while another program writes the file. The content of a gzip file is its uncompressed bytes.
  */
 public final class FileView implements Closeable {
-  /** Several files may begin with the same bytes, or consist of them, if they are fewer. */
-  static final int DISTINCT_BYTES = 256;
-
   private static final int BUFFER_BYTES = 64 << 10;
   private static final int REMEMBERED_SCANS = 16;
   private static final byte[] GZIP_MAGIC = {0x1f, (byte) 0x8b};
-
-  /** How a file stores its content. */
-  enum Encoding {
-    PLAIN,
-    GZIP,
-    /** Another compression format. The content is taken to be the compressed bytes. */
-    OPAQUE
-  }
 
   /**
    * The result of decompressing a file.
@@ -56,7 +45,7 @@ public final class FileView implements Closeable {
 
   private final ListedFile file;
   private final FileChannel channel;
-  private final Encoding encoding;
+  private final boolean isGzip;
 
   private final Shared shared;
 
@@ -65,12 +54,7 @@ public final class FileView implements Closeable {
     this.channel = channel;
     this.shared = shared;
     byte[] magic = new StoredBytes().readNBytes(GZIP_MAGIC.length);
-    boolean isTornGzip = magic.length < GZIP_MAGIC.length && file.toString().endsWith(".gz");
-    if (file.isRotated() && (isTornGzip || Arrays.equals(magic, GZIP_MAGIC))) {
-      encoding = Encoding.GZIP;
-    } else {
-      encoding = file.isCompressed() ? Encoding.OPAQUE : Encoding.PLAIN;
-    }
+    isGzip = Arrays.equals(magic, GZIP_MAGIC) || file.name().endsWith(".gz");
   }
 
   /** Returns the file as it was listed. */
@@ -85,16 +69,37 @@ public final class FileView implements Closeable {
 
   /** Returns whether the content must be read from {@link #stream}. */
   public boolean isGzip() {
-    return encoding == Encoding.GZIP;
+    return isGzip;
   }
 
-  Encoding encoding() {
-    return encoding;
+  /** Returns whether it is compressed in another format than gzip. */
+  boolean isOpaque() {
+    return file.isCompressed() && !isGzip;
+  }
+
+  /** Only the end of a gzip file shows that it is intact, so it is verified before it is read. */
+  void requireReadable() throws IOException {
+    if (isOpaque() && file.size() > 0) {
+      throw new ContinuityException(
+          "%s is compressed in another format than gzip. Replace it by its content, and restart the task.",
+          file);
+    }
+    if (isOpaque() || end().isEmpty()) {
+      throw new ContinuityException(
+          "%s is incomplete or damaged, and has %d bytes. Restore that file, and restart the task.",
+          file, file.size());
+    }
+  }
+
+  Content content() throws IOException {
+    byte[] head = head();
+    boolean isUnreadable = isOpaque() || (head.length == 0 && end().isEmpty());
+    return isUnreadable ? Content.UNREADABLE : Content.of(head, statedSize());
   }
 
   /** Returns a view of all that the file has now. Both share the channel. */
   FileView grown() throws IOException {
-    return new FileView(file.with(file.name(), channel.size()), channel, shared);
+    return new FileView(file.withSize(channel.size()), channel, shared);
   }
 
   /** Returns as much of the first {@link FileChecksum#WINDOW_BYTES} as can be read. */
@@ -130,7 +135,7 @@ public final class FileView implements Closeable {
    * Returns the size without decompressing the file. A gzip file ends with the lowest 32 bits of
    * the size of its last member (RFC 1952).
    */
-  long statedSize() throws IOException {
+  private long statedSize() throws IOException {
     if (!isGzip()) {
       return file.size();
     }
@@ -142,7 +147,7 @@ public final class FileView implements Closeable {
   /** Returns whether the file has the bytes from which the checksum of an offset was computed. */
   boolean has(FileOffset offset) throws IOException {
     if (!isGzip()) {
-      return encoding == Encoding.PLAIN
+      return !isOpaque()
           && file.size() >= offset.position()
           && FileChecksum.matches(channel, FileChecksum.TEXT, offset);
     }

@@ -8,37 +8,28 @@ import java.nio.file.attribute.FileTime;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 /**
- * A file of a rotated log, as it was when its directory was listed.
+ * A file of a rotated log, as it was when its directory was listed. Its times are only compared for
+ * equality.
  *
  * @param key its device and inode, which another file can get once it is deleted and closed
- * @param created when it was created, or the modification time if Java or the file system lacks
- *     that
- * @param modified when it was last written, or compressed by a program that does not keep that time
- * @param changed when it was last written or renamed, or its attributes were changed
+ * @param created its birth time in microseconds. That is the modification time if Java or the file
+ *     system lacks birth times
  */
 public record ListedFile(
-    Path path,
-    Object key,
-    long device,
-    long inode,
-    long size,
-    FileTime created,
-    FileTime modified,
-    FileTime changed,
-    RotatedName name) {
+    Path path, Object key, long device, long inode, long size, long created, long modified) {
   private static final String ATTRIBUTES =
-      "unix:fileKey,dev,ino,size,creationTime,lastModifiedTime,ctime,isRegularFile";
+      "unix:fileKey,dev,ino,size,creationTime,lastModifiedTime,isRegularFile";
+  private static final Pattern COMPRESSED = Pattern.compile("\\.(gz|bz2|xz|zst|lz4|zip|Z)$");
 
-  /** The longest step of the clock from which Linux takes the times of files. */
-  private static final int CLOCK_TICK_MILLIS = 10;
-
-  /** Offsets store inodes, and JSON tools round numbers with more bits. */
-  private static final long INODE_MASK = (1L << 52) - 1;
+  /** Offsets store inodes and times, and JSON tools round numbers with more bits. */
+  private static final long MASK = (1L << 52) - 1;
 
   /** Returns the regular file that a path names, also through a symbolic link. */
-  static Optional<ListedFile> at(Path path, RotatedName name) throws IOException {
+  static Optional<ListedFile> at(Path path) throws IOException {
     Map<String, Object> found;
     try {
       found = Files.readAttributes(path, ATTRIBUTES);
@@ -53,17 +44,19 @@ public record ListedFile(
             path,
             found.get("fileKey"),
             (Long) found.get("dev"),
-            (Long) found.get("ino") & INODE_MASK,
+            (Long) found.get("ino") & MASK,
             (Long) found.get("size"),
-            (FileTime) found.get("creationTime"),
-            (FileTime) found.get("lastModifiedTime"),
-            (FileTime) found.get("ctime"),
-            name));
+            ((FileTime) found.get("creationTime")).to(TimeUnit.MICROSECONDS) & MASK,
+            ((FileTime) found.get("lastModifiedTime")).to(TimeUnit.MICROSECONDS) & MASK));
+  }
+
+  static String withoutCompression(String name) {
+    return COMPRESSED.matcher(name).replaceFirst("");
   }
 
   /** Returns the present state, or nothing if the path has stopped naming this inode. */
   Optional<ListedFile> refresh() throws IOException {
-    return at(path, name).filter(this::hasKeyOf);
+    return at(path).filter(this::hasKeyOf);
   }
 
   boolean hasKeyOf(ListedFile other) {
@@ -72,48 +65,19 @@ public record ListedFile(
 
   /** Returns a value that survives a renaming, but no write. */
   Object version() {
-    return List.of(key, size, modified);
+    return List.of(key, size, created, modified);
   }
 
-  ListedFile with(RotatedName otherName, long otherSize) {
-    return new ListedFile(
-        path, key, device, inode, otherSize, created, modified, changed, otherName);
+  ListedFile withSize(long otherSize) {
+    return new ListedFile(path, key, device, inode, otherSize, created, modified);
   }
 
-  boolean isRotated() {
-    return !name.digits().isEmpty();
+  String name() {
+    return path.getFileName().toString();
   }
 
   boolean isCompressed() {
-    return isRotated() && RotatedName.isCompressed(path.toString());
-  }
-
-  boolean isNewerThan(ListedFile other) {
-    return modified.compareTo(other.modified) > 0;
-  }
-
-  /**
-   * Returns whether the times show that this file was written after another one. The time of a
-   * compressed file may be that of its compression, which says nothing about an uncompressed file
-   * with an earlier time.
-   */
-  boolean wasWrittenAfter(ListedFile other) {
-    return isNewerThan(other) && (!isCompressed() || other.isCompressed());
-  }
-
-  /** Returns the same, unless overlapping compressions of the two files can explain it. */
-  boolean wasClearlyWrittenAfter(ListedFile other) {
-    return wasWrittenAfter(other)
-        && (!isCompressed() || millisAfter(other) > Listing.COMPRESSION_OVERLAP.toMillis());
-  }
-
-  /** Returns whether it was renamed, or its attributes were set, after its last write. */
-  boolean wasChangedAfterWriting() {
-    return changed.toMillis() - modified.toMillis() > CLOCK_TICK_MILLIS;
-  }
-
-  long millisAfter(ListedFile other) {
-    return modified.toMillis() - other.modified.toMillis();
+    return COMPRESSED.matcher(name()).find();
   }
 
   @Override

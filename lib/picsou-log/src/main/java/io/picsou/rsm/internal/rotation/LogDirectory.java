@@ -1,28 +1,25 @@
 package io.picsou.rsm.internal.rotation;
 
-import io.picsou.rsm.internal.rotation.Lookup.Cause;
+import io.picsou.rsm.internal.rotation.NameTemplate.Position;
 import java.io.IOException;
-import java.nio.file.DirectoryIteratorException;
-import java.nio.file.DirectoryStream;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
-/** Scans for a log's current file and its rotated files. It paces their listings. */
+/** Lists the files of a rotated log, and paces the listings so that their cost is constant. */
 public final class LogDirectory {
-  /** How long Logback may take to begin compressing a file. */
-  private static final Duration SETTLING_TIME = Duration.ofSeconds(10);
-
   /** The time between two listings while a file is expected. It grows with the number of files. */
   private static final Duration INTERVAL = Duration.ofMillis(200);
 
@@ -33,16 +30,16 @@ public final class LogDirectory {
 
   private static final Duration QUIET_INTERVAL_PER_FILE = Duration.ofMillis(20);
 
-  final Path current;
-
-  /** Whether that name is the one of a day, so that later files follow it. */
-  final boolean hasDatedPath;
-
+  final RotationSettings settings;
   final LongSupplier nanoTime;
-  final FileView.Shared shared;
-  private final Path pattern;
-  private final RotatedName.Parser names;
-  private final Wait settling;
+  private final FileView.Shared shared;
+
+  /** The content of the files by their version, so that each is opened only once. */
+  private final Map<Object, Content> contents = new HashMap<>();
+
+  /** Without a declaration, it is empty until there is a rotated file. */
+  private Optional<NameTemplate> template;
+
   private long listedNanos;
   private int listedFiles;
 
@@ -52,19 +49,14 @@ public final class LogDirectory {
   /**
    * Creates a directory whose first listing is due.
    *
-   * @param pattern a path whose last part is a glob for the names of the rotated files
    * @param isCancelled ends long reads with a {@code ClosedChannelException}
    */
   public LogDirectory(
-      Path current, Path pattern, LongSupplier nanoTime, BooleanSupplier isCancelled) {
-    this.current = current;
-    this.pattern = pattern.toAbsolutePath();
+      RotationSettings settings, LongSupplier nanoTime, BooleanSupplier isCancelled) {
+    this.settings = settings;
     this.nanoTime = nanoTime;
     this.shared = new FileView.Shared(new LinkedHashMap<>(), isCancelled);
-    this.names =
-        new RotatedName.Parser(current.getFileName().toString(), pattern.getFileName().toString());
-    this.hasDatedPath = !names.parse(current.getFileName().toString()).digits().isEmpty();
-    this.settling = new Wait(SETTLING_TIME, nanoTime);
+    this.template = settings.template();
     expireListing();
   }
 
@@ -94,99 +86,87 @@ public final class LogDirectory {
   }
 
   private FileTime modified() throws IOException {
-    Path directory = pattern.getParent();
+    Path directory = settings.pattern().toAbsolutePath().getParent();
     return Files.isDirectory(directory) ? Files.getLastModifiedTime(directory) : listedTime;
   }
 
-  /** Takes a decision from one listing, or none if the files are renamed before it is complete. */
-  <T> Lookup<T> decide(Lookup.Step<Listing, T> decision) throws IOException {
+  /** Lists the files in their order, and refuses any other match of the pattern. */
+  Listing list() throws IOException {
     listedNanos = nanoTime.getAsLong();
     listedTime = modified();
-    try {
-      Listing listing = new Listing(this);
-      listedFiles = listing.files().size();
-      Set<Path> unsettled = listing.findUnsettled();
-      boolean hasSettled = settling.hasEnded(unsettled) || unsettled.isEmpty();
-      return hasSettled ? decision.apply(listing) : Lookup.missing(Cause.PENDING);
-    } catch (Listing.OutdatedException e) {
-      return Lookup.missing(Cause.PENDING);
+    Scan scan = new Scan(settings, shared);
+    List<ListedFile> others = new ArrayList<>(scan.others());
+    listedFiles = others.size();
+    others.sort(Comparator.comparing(Forms::isTemporary));
+    if (template.isEmpty()) {
+      template = findTemplate(others);
     }
+    List<Member> members = new ArrayList<>();
+    List<ListedFile> strays = others;
+    if (template.isPresent()) {
+      strays = addRotated(scan, template.get(), others, members);
+    }
+    Optional<ListedFile> current = scan.current();
+    if (current.isPresent() && members.stream().noneMatch(each -> each.hasKeyOf(current.get()))) {
+      members.add(
+          new Member(current.get(), List.of(current.get()), null, content(scan, current.get())));
+    }
+    contents
+        .keySet()
+        .retainAll(members.stream().map(each -> each.file().version()).collect(Collectors.toSet()));
+    Listing listing = new Listing(scan, settings, template, members);
+    listing.refuseStrays(strays);
+    return listing;
+  }
+
+  /** Names without a number suggest no template, so they are left to the check for stray files. */
+  private Optional<NameTemplate> findTemplate(List<ListedFile> others) throws IOException {
+    String currentName = settings.currentName();
+    List<String> names =
+        others.stream()
+            .filter(each -> !Forms.isTemporary(each))
+            .map(ListedFile::name)
+            .filter(name -> !TemplateProposal.forName(name, currentName).isEmpty())
+            .toList();
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(TemplateFinder.find(names, currentName));
+  }
+
+  /** Adds the files whose names fit, and returns the others. */
+  private List<ListedFile> addRotated(
+      Scan scan, NameTemplate names, List<ListedFile> others, List<Member> members)
+      throws IOException {
+    Forms forms = new Forms(scan, names);
+    if (scan.current().isPresent()) {
+      forms.add(scan.current().get());
+    }
+    List<ListedFile> strays = new ArrayList<>();
+    for (ListedFile file : others) {
+      if (!forms.add(file)) {
+        strays.add(file);
+      }
+    }
+    for (Map.Entry<Position, List<ListedFile>> each : forms.byPosition().entrySet()) {
+      ListedFile file = forms.choose(each.getValue(), form -> contents.containsKey(form.version()));
+      members.add(new Member(file, each.getValue(), each.getKey(), content(scan, file)));
+    }
+    return strays;
+  }
+
+  private Content content(Scan scan, ListedFile file) throws IOException {
+    if (!contents.containsKey(file.version())) {
+      try (FileView view = scan.open(file)) {
+        contents.put(file.version(), view.content());
+      } catch (AccessDeniedException e) {
+        return Content.UNREADABLE; // The source fails at that file only if it needs its lines.
+      }
+    }
+    return contents.get(file.version());
   }
 
   /** Returns the size of the current file, or 0 if there is none. Any thread may call it. */
   public long currentBytes() throws IOException {
-    return currentFile().map(ListedFile::size).orElse(0L);
-  }
-
-  Optional<ListedFile> currentFile() throws IOException {
-    return ListedFile.at(current, RotatedName.NONE);
-  }
-
-  /**
-   * One pass over the directory, in the order of the paths.
-   *
-   * @param files what the current name and each rotated name lead to
-   * @param unnumbered the other files that match the pattern
-   */
-  record Scan(Map<Path, Optional<ListedFile>> files, List<ListedFile> unnumbered) {
-    Map<Path, Optional<Object>> keys() {
-      Map<Path, Optional<Object>> keys = new HashMap<>();
-      files.forEach((path, file) -> keys.put(path, file.map(ListedFile::key)));
-      return keys;
-    }
-  }
-
-  Scan scan() throws IOException {
-    Scan scan = new Scan(new LinkedHashMap<>(), new ArrayList<>());
-    for (Path path : entries(pattern.getParent(), pattern.getFileName().toString())) {
-      RotatedName name = names.parse(path.getFileName().toString());
-      if (name.digits().isEmpty()) {
-        ListedFile.at(path, name).ifPresent(scan.unnumbered::add);
-      } else {
-        scan.files.put(path, ListedFile.at(path, name));
-      }
-    }
-    scan.files.putIfAbsent(current.toAbsolutePath(), currentFile());
-    return scan;
-  }
-
-  private static List<Path> entries(Path directory, String glob) throws IOException {
-    List<Path> paths = new ArrayList<>();
-    if (Files.isDirectory(directory)) {
-      try (DirectoryStream<Path> found = Files.newDirectoryStream(directory, glob)) {
-        found.forEach(paths::add);
-      } catch (DirectoryIteratorException e) {
-        throw e.getCause();
-      }
-    }
-    return paths.stream().sorted().toList();
-  }
-
-  /** Returns a sentence about the pattern if that may be why an inode is not listed, or none. */
-  String describeMismatch(List<ListedFile> listed, long inode) throws IOException {
-    if (listed.stream().noneMatch(each -> each.inode() == inode)) {
-      for (Path path : entries(current.toAbsolutePath().getParent(), "*")) {
-        RotatedName name = names.parse(path.getFileName().toString());
-        Optional<ListedFile> file =
-            Files.isReadable(path) ? ListedFile.at(path, name) : Optional.empty();
-        if (file.isPresent() && file.get().inode() == inode) {
-          return file.get().isRotated()
-              ? " It may be %s now, which file.rotated.pattern=%s does not match."
-                  .formatted(path, pattern)
-              : " It may be %s now, but the name of a rotated file needs a counter or a date."
-                  .formatted(path);
-        }
-      }
-    }
-    return listed.stream().anyMatch(ListedFile::isRotated)
-        ? ""
-        : " No file matches file.rotated.pattern=%s.".formatted(pattern);
-  }
-
-  <T> Lookup<T> noFiles() {
-    return new Lookup.Missing<>(
-        Cause.NO_FILES,
-        "log %s does not exist, and no file matches file.rotated.pattern=%s"
-            .formatted(current, pattern));
+    return ListedFile.at(settings.path()).map(ListedFile::size).orElse(0L);
   }
 }

@@ -1,26 +1,21 @@
 package io.picsou.rsm.internal.rotation;
 
-import io.picsou.rsm.internal.FileOffset;
-import io.picsou.rsm.internal.rotation.FileView.Encoding;
-import io.picsou.rsm.internal.rotation.Lookup.Cause;
-import io.picsou.rsm.internal.rotation.Lookup.Found;
+import io.picsou.core.vouch.LogFingerprint;
 import java.io.Closeable;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.HashMap;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.IntStream;
 
 /**
- * The file of a rotated log that is being read, and its position in the {@link RotationOrder} while
- * files are renamed, compressed and deleted.
+ * The file of a rotated log that is being read, and its position in the {@link Listing} while files
+ * are renamed, compressed and deleted.
  *
  * <p>It keeps that file and the next one open. No other file can get the inode of an open one, so
  * only here does an inode prove anything. One listing serves for as many files as stay unchanged.
@@ -30,42 +25,79 @@ public final class RotationCursor implements Closeable {
   /** How long the processes of an application may take to switch to a new file. */
   private static final Duration SWITCH_TIME = Duration.ofSeconds(1);
 
-  private static final Logger LOG = LoggerFactory.getLogger(RotationCursor.class);
+  /** What to do at the end of the file. */
+  public enum Step {
+    /** No later file has lines. */
+    STAY,
+    /** A later file has lines, but the application may still write to this one. */
+    WAIT,
+    /** The file is finished once it has been read again. Then call {@link #advance}. */
+    ADVANCE,
+    /** The file has been replaced or deleted, so the offset must find the position again. */
+    REOPEN
+  }
+
+  /** The file that is known to come next. It is empty only if it was the newest one. */
+  private record Successor(FileView view, int index) {
+    boolean wasEmpty() {
+      return view.file().size() == 0 && !view.file().isCompressed();
+    }
+  }
 
   private final LogDirectory directory;
   private final Wait switching;
-  private final Map<String, List<NameOrder.Reading>> confirmed = new HashMap<>();
-  private final UnreadFiles unread = new UnreadFiles();
+
   private FileView file;
+  private long previousSize;
 
-  /** That file when it was last seen, or the compressed file that has replaced it. */
-  private volatile ListedFile seen;
+  /**
+   * The last listing that had the file, its index there, and the content of those files as read.
+   */
+  private Listing listing;
 
-  /** The size of its content, and that of the rotated files after it. */
-  private volatile long size;
+  private int index;
+  private List<Content> contents;
 
-  private volatile long rotatedBytesAhead;
-  private Predecessor previous;
+  /** The index of the oldest file whose content is recorded. */
+  private int known;
 
-  /** The file before it in the last listing. */
-  private Optional<ListedFile> previousFile = Optional.empty();
+  private Optional<Successor> successor = Optional.empty();
 
-  /** The last listing, and the index of the next file with content in it. */
-  private RotationOrder order;
+  /** Whether a later listing lacks the file, and whether that one ends with the successor. */
+  private boolean isUnlisted;
 
-  private Lookup<Integer> next = Lookup.missing(Cause.PENDING);
+  private boolean isSuccessorNewest;
 
-  /** That file, or else the newest one if that is empty and not the one that is being read. */
-  private Optional<FileView> following = Optional.empty();
+  /**
+   * Why no further line may be read, and why none after this file. Each is null unless it holds.
+   */
+  private ContinuityException fault;
 
-  /** Takes over a file that {@link #checkReadable} has accepted. */
-  RotationCursor(LogDirectory directory, RotationOrder order, FileView file, Predecessor previous)
+  private ContinuityException gap;
+
+  /** What {@link #unreadBytes} needs. */
+  private record Extent(ListedFile file, long size, long laterBytes, boolean countsCurrent) {}
+
+  private volatile Extent extent;
+
+  /** Takes over a file that is readable. */
+  RotationCursor(
+      LogDirectory directory,
+      Listing listing,
+      int known,
+      int index,
+      FileView file,
+      long previousSize)
       throws IOException {
     this.directory = directory;
     this.switching = new Wait(SWITCH_TIME, directory.nanoTime);
-    this.order = order;
-    this.previous = previous;
-    enter(file);
+    this.file = file;
+    this.previousSize = previousSize;
+    this.listing = listing;
+    this.known = known;
+    this.contents = new ArrayList<>(listing.contents());
+    moveTo(index);
+    holdSuccessor();
   }
 
   /** Returns the file that is being read. */
@@ -73,257 +105,253 @@ public final class RotationCursor implements Closeable {
     return file;
   }
 
-  /** Returns what an offset in that file records about the file before it. */
-  public Predecessor previous() {
-    return previous;
+  /** Returns the fields of an offset in that file. */
+  public RotationFields fields(long first, LogFingerprint fingerprint) {
+    return new RotationFields(
+        first, file.file().inode(), file.file().created(), previousSize, record(), fingerprint);
+  }
+
+  private ListingRecord record() {
+    return new ListingRecord(
+        index, contents.subList(known, index), listing.filesAfter(index), listing.lastPeriod());
   }
 
   /**
-   * Finds a later file with content, so that the one that is being read is finished once it has
-   * been read again. {@link #advance} then moves on.
+   * Must be called before each read. It also finds the next file before this one may be deleted.
+   *
+   * @param position how many bytes of the file have been read
+   * @throws ContinuityException if the next line of the file may not be the next line of the log
    */
-  public Lookup<FileView> findNext() throws IOException {
-    if (file.isGzip() && file.channel().size() > file.file().size()) {
-      return Lookup.missing(Cause.REOPEN);
+  public void watch(long position) throws IOException {
+    boolean hasGrown = hasEarlierFileGrown();
+    if (hasGrown && fault == null) {
+      fault = new ContinuityException.Pending();
     }
-    watch();
-    Lookup<FileView> found = next.then(this::awaitSwitch).then(RotationCursor::checkReadable);
-    if (found instanceof Lookup.Missing<FileView> missing && found.is(Cause.BLOCKED)) {
-      next = missing.cast(); // The next listing may show a complete file.
-    }
-    return found;
-  }
-
-  private Lookup<FileView> awaitSwitch(int index) {
-    FileView view = following.orElseThrow();
-    boolean hasSwitched =
-        index < order.last() || switching.hasEnded(List.of(file, view.file().key()));
-    return hasSwitched ? new Found<>(view) : Lookup.missing(Cause.PENDING);
-  }
-
-  /** Only the end of a gzip file shows that it is intact, so it is verified before it is read. */
-  static Lookup<FileView> checkReadable(FileView view) throws IOException {
-    if (view.encoding() == Encoding.OPAQUE && view.file().size() > 0) {
-      return Lookup.blocked(
-          "%s is compressed in another format than gzip. Decompress it, and restart the task.",
-          view.file());
-    }
-    if (view.encoding() == Encoding.OPAQUE || (view.isGzip() && view.end().isEmpty())) {
-      return Lookup.blocked(
-          "%s is incomplete or damaged, and has %d bytes. Restore that file, and restart the task.",
-          view.file(), view.file().size());
-    }
-    return new Found<>(view);
-  }
-
-  /** Must be called regularly, so that the next file is known before this one may be deleted. */
-  public void watch() throws IOException {
     if (isListingDue()) {
-      next = directory.decide(this::look);
+      try {
+        update(directory.list(), position);
+        fault =
+            isUnlisted && hasGrown
+                ? new ContinuityException("A file before %s has grown.", file.file())
+                : null;
+      } catch (ContinuityException e) {
+        fault = e;
+      }
     }
+    if (fault != null) {
+      throw fault;
+    }
+  }
+
+  /** A listing would show that too, but only after further lines have been read. */
+  private boolean hasEarlierFileGrown() throws IOException {
+    for (int at = Math.max(known, index - ListingRecord.STORED_FILES); at < index; at++) {
+      ListedFile earlier = listing.get(at).file();
+      int read = contents.get(at).size();
+      if (!earlier.isCompressed()
+          && !contents.get(at).equals(Content.UNREADABLE)
+          && earlier
+              .refresh()
+              .filter(now -> now.size() > earlier.size() && (int) now.size() - read > 0)
+              .isPresent()) {
+        return true;
+      }
+    }
+    return false;
   }
 
   private boolean isListingDue() throws IOException {
-    if (next instanceof Found<Integer> found && found.value() < order.last()) {
+    if (fault != null || gap != null) {
+      return directory.isListingDue();
+    }
+    if (successor.isPresent() && !successor.get().wasEmpty()) {
       return false;
     }
-    boolean isQuiet = next.is(Cause.END) && following.isEmpty();
-    Optional<ListedFile> now = isQuiet ? seen.refresh() : Optional.empty();
-    now.filter(file.file()::hasKeyOf).ifPresent(this::see);
-    // Only a new name can follow a file that already has its final name.
-    isQuiet =
-        now.isPresent()
-            && !(seen.isRotated() && directory.hasChanged())
-            && (previousFile.isEmpty() || previousFile.equals(previousFile.get().refresh()));
+    Member newest = listing.get(listing.last());
+    Optional<ListedFile> now = newest.file().refresh();
+    boolean isQuiet =
+        (index == listing.last()
+                || (successor.isPresent() && now.filter(each -> each.size() == 0).isPresent()))
+            && now.isPresent()
+            && (!newest.isRotated() || !directory.hasChanged())
+            && (listing.current().isPresent()
+                || listing.datedPath().isPresent()
+                || directory.currentBytes() == 0);
     return isQuiet ? directory.isQuietListingDue() : directory.isListingDue();
   }
 
-  private void see(ListedFile state) {
-    seen = state;
-    size = file.isGzip() || !state.hasKeyOf(file.file()) ? size : state.size();
-  }
-
-  private Lookup<Integer> look(Listing listing) throws IOException {
-    Optional<ListedFile> own =
-        listing.files().stream()
-            .filter(file.file()::hasKeyOf)
-            .findAny()
-            .or(() -> listing.files().stream().filter(this::isUnchangedArchive).findAny());
+  private void update(Listing now, long position) throws IOException {
+    OptionalInt own = now.find(each -> each.hasKeyOf(file.file()));
     if (own.isEmpty()) {
-      return lookForArchive(listing);
+      own = findArchive(now);
     }
-    RotationOrder listed = order(listing, Set.of(own.get()));
-    return lookAfter(listed, listed.indexOf(own.get()));
-  }
-
-  private boolean isUnchangedArchive(ListedFile other) {
-    return other.version().equals(seen.version());
-  }
-
-  private RotationOrder order(Listing listing, Set<ListedFile> own) throws IOException {
-    return new RotationOrder(
-        listing, new RecordedOrder(own, previous, confirmed, unread::hasPassed));
-  }
-
-  private Lookup<Integer> lookAfter(RotationOrder listed, int index) throws IOException {
-    Lookup<Integer> found =
-        listed
-            .checkPredecessor(index)
-            .then(listed::checkRecord)
-            .then(own -> unread.update(listed, own))
-            .then(listed::follower);
-    Optional<ListedFile> before =
-        listed.predecessor(index).stream().mapToObj(listed::get).findAny();
-    // Without a rotation, another file under the previous one's name is an edited copy of it.
-    if (!found.is(Cause.BLOCKED)
-        && listed.get(index).path().equals(seen.path())
-        && before.isPresent()
-        && previousFile
-            .filter(old -> old.path().equals(before.get().path()) && !old.hasKeyOf(before.get()))
-            .isPresent()) {
-      try (FileView edited = listed.listing.open(before.get())) {
-        previous = Predecessor.of(edited);
-      }
+    isUnlisted = own.isEmpty();
+    if (isUnlisted) {
+      isSuccessorNewest =
+          now.last() >= 0
+              && successor
+                  .filter(next -> now.get(now.last()).hasKeyOf(next.view().file()))
+                  .isPresent();
+      return;
     }
-    previousFile = before;
-    see(listed.get(index));
-    hold(listed, index, found);
-    return found;
+    known = record().check(now, own.getAsInt(), position);
+    Optional<Successor> replaced = successor;
+    successor = Optional.empty();
+    listing = now;
+    contents = new ArrayList<>(now.contents());
+    try {
+      moveTo(own.getAsInt());
+      holdSuccessor();
+    } finally {
+      close(replaced);
+    }
   }
 
-  /** Finds the position of an open file that has been compressed or deleted. */
-  private Lookup<Integer> lookForArchive(Listing listing) throws IOException {
-    Set<ListedFile> archives = findPossibleArchives(listing);
-    RotationOrder listed = order(listing, archives);
-    int held = following.map(view -> listed.find(view.file()::hasKeyOf).orElse(-1)).orElse(-1);
-    for (int index = 0; index < (held < 0 ? listed.last() + 1 : held); index++) {
-      if (archives.contains(listed.get(index)) && isArchive(listed, index)) {
-        return lookAfter(listed, index);
-      }
+  /** Finds the file that has replaced the open one when it was compressed. */
+  private OptionalInt findArchive(Listing now) throws IOException {
+    Object seen = listing.get(index).file().version();
+    OptionalInt unchanged = now.find(each -> each.file().version().equals(seen));
+    if (unchanged.isPresent()) {
+      return unchanged;
     }
-    // The open file shows its own end, and the held one shows that no file lay between them, unless
-    // a writer that was slow to switch has used a file that was empty at the last listing.
-    OptionalInt before = held < 0 ? OptionalInt.empty() : listed.predecessor(held);
-    if (held < 0 || (before.isPresent() && listed.get(before.getAsInt()).wasWrittenAfter(seen))) {
-      return Lookup.missing(Cause.REOPEN);
-    }
-    Lookup<Integer> later = listed.firstFrom(held, held + 1, seen);
-    hold(listed, held - 1, later);
-    return later;
-  }
-
-  /** Returns the new compressed files that have the open file's content, or may have it. */
-  private Set<ListedFile> findPossibleArchives(Listing listing) throws IOException {
-    Set<Object> known = order.files().stream().map(ListedFile::version).collect(Collectors.toSet());
-    FileOffset end = (file.isGzip() ? file : file.grown()).end().orElseThrow();
-    Set<ListedFile> archives = new HashSet<>();
-    for (ListedFile added : listing.files()) {
-      if (added.isCompressed() && !known.contains(added.version())) {
-        try (FileView view = listing.open(added)) {
-          if (view.isGzip()
-              ? view.has(end) && view.end().equals(Optional.of(end))
-              : !seen.isNewerThan(added)) {
-            archives.add(added);
-          }
+    Set<Object> versions =
+        IntStream.rangeClosed(0, listing.last())
+            .mapToObj(at -> listing.get(at).file().version())
+            .collect(Collectors.toSet());
+    Content own = file.grown().content();
+    List<Integer> candidates = new ArrayList<>();
+    for (int at = 0; at <= now.last(); at++) {
+      Member added = now.get(at);
+      if (added.file().isCompressed() && !versions.contains(added.file().version())) {
+        boolean followsPrevious =
+            at > 0
+                && index > 0
+                && now.get(at - 1).file().version().equals(listing.get(index - 1).file().version());
+        if (followsPrevious
+            && (added.content().equals(own) || added.content().equals(Content.UNREADABLE))) {
+          return OptionalInt.of(at);
+        }
+        if (added.content().equals(own)) {
+          candidates.add(at);
         }
       }
     }
-    return archives;
+    return record().select(now, candidates);
   }
 
-  /** Equal content is not enough, because other files may have only the same header. */
-  private boolean isArchive(RotationOrder listed, int index) throws IOException {
-    boolean isOldest = previous.equals(Predecessor.NONE) && index == 0;
-    return listed.get(index).modified().equals(seen.modified())
-        || listed.followsPredecessor(index)
-        || (isOldest && listed.get(index).toString().endsWith(".gz"));
+  private void moveTo(int at) throws IOException {
+    index = at;
+    gap = null;
+    long size = file.isGzip() ? file.end().orElseThrow().position() : file.channel().size();
+    extent = new Extent(file.file(), size, listing.bytesAfter(at), listing.datedPath().isEmpty());
   }
 
-  /** Adopts a listing, and opens the file that {@link #following} stands for in it. */
-  private void hold(RotationOrder listed, int index, Lookup<Integer> found) throws IOException {
-    int ahead = found instanceof Found<Integer> later ? later.value() : listed.last();
-    if (!found.is(Cause.BLOCKED)) {
-      boolean isHeld = ahead > index && !listed.isExtra(ahead, seen);
-      Optional<FileView> replaced = following;
-      following = isHeld ? Optional.of(listed.listing.open(listed.get(ahead))) : Optional.empty();
-      if (replaced.isPresent()) {
-        replaced.get().close();
+  private void holdSuccessor() throws IOException {
+    try {
+      if (index < listing.last()) {
+        int next = listing.successor(index);
+        successor = Optional.of(new Successor(listing.open(next), next));
+        isSuccessorNewest = next == listing.last();
       }
+    } catch (ContinuityException e) {
+      gap = e;
     }
-    order = listed;
-    rotatedBytesAhead = found.is(Cause.END) ? 0 : listed.rotatedBytesFrom(index + 1);
   }
 
   /**
-   * Moves to the file that {@link #findNext} has found.
+   * Returns what to do at the end of the file.
+   *
+   * @throws ContinuityException if no file is known to follow it
+   */
+  public Step atEnd() throws IOException {
+    long size = file.channel().size();
+    if (size < file.file().size()) {
+      throw new ContinuityException(
+          "%s was truncated before its lines were read. Restore that file, and restart the task.",
+          file.file());
+    }
+    if ((isUnlisted && successor.isEmpty()) || (file.isGzip() && size > file.file().size())) {
+      return Step.REOPEN;
+    }
+    if (gap != null) {
+      throw gap;
+    }
+    if (successor.isEmpty()) {
+      return Step.STAY;
+    }
+    FileView next = successor.get().view();
+    boolean isNewest = isSuccessorNewest && next.file().refresh().isPresent();
+    if (isNewest && next.channel().size() == 0) {
+      return Step.STAY;
+    }
+    boolean awaitsListing = successor.get().wasEmpty() && !isUnlisted;
+    if (awaitsListing || (isNewest && !switching.hasEnded(List.of(file, next.file().key())))) {
+      return Step.WAIT;
+    }
+    try {
+      next.requireReadable();
+    } catch (ContinuityException e) {
+      gap = e; // The next listing may show a complete file.
+      throw e;
+    }
+    return Step.ADVANCE;
+  }
+
+  /**
+   * Moves to the next file.
    *
    * @param finishedBytes the size of the content of the file that was being read
    */
   public void advance(long finishedBytes) throws IOException {
-    FileView later = following.orElseThrow();
-    warnOfDoubt(later.file());
+    Successor next = successor.orElseThrow();
     try (FileView finished = file) {
-      previous = Predecessor.of(finished.grown().head(), finishedBytes, seen.modified());
-      previousFile = Optional.of(seen);
-      following = Optional.empty();
-      enter(later);
-    }
-    findInLastListing();
-  }
-
-  private void warnOfDoubt(ListedFile later) {
-    if (!seen.isRotated()
-        || !later.isRotated()
-        || seen.name().isTemporary()
-        || later.name().isTemporary()) {
-      return;
-    }
-    String message = "{} continues with {}, although only its {} places it after {}";
-    if (!seen.name().shape().equals(later.name().shape())) {
-      LOG.warn(message, directory.current, later, "modification time", seen);
-    } else if (!seen.name().isCounter() && seen.wasClearlyWrittenAfter(later)) {
-      LOG.warn(message, directory.current, later, "name", seen);
-    }
-  }
-
-  private void enter(FileView view) throws IOException {
-    file = view;
-    seen = view.file();
-    size = view.isGzip() ? view.end().orElseThrow().position() : seen.size();
-    rotatedBytesAhead = order.rotatedBytesFrom(order.indexOf(seen) + 1);
-    next = Lookup.missing(Cause.PENDING);
-    directory.expireListing();
-  }
-
-  /**
-   * Saves a listing in a backlog. Its newest file may have been replaced since, so it is not used.
-   */
-  private void findInLastListing() throws IOException {
-    try {
-      int index = order.indexOf(seen);
-      if (order.follower(index) instanceof Found<Integer> found && found.value() < order.last()) {
-        hold(order, index, found);
-        next = found;
+      if (!finished.isGzip()) {
+        byte[] head = finished.grown().head();
+        contents.set(
+            index,
+            Content.of(
+                Arrays.copyOf(head, (int) Math.min(head.length, finishedBytes)), finishedBytes));
       }
-    } catch (IOException e) {
-      LOG.debug("The files of {} must be listed again", directory.current, e);
+      previousSize = finishedBytes > 0 ? finishedBytes : previousSize;
+      successor = Optional.empty();
+      isUnlisted = false;
+      file = next.view();
+    }
+    moveTo(next.index());
+    // A backlog needs no new listing, but its newest file may have been rotated since.
+    holdSuccessor();
+    if (gap != null || successor.isEmpty() || isSuccessorNewest) {
+      close(successor);
+      successor = Optional.empty();
+      gap = new ContinuityException.Pending();
+      directory.expireListing();
     }
   }
 
   /** Returns the bytes after a position in the file. Later gzip files count as they are stored. */
   public long unreadBytes(long position) throws IOException {
-    Optional<ListedFile> current = directory.currentFile();
-    long currentBytes = current.map(ListedFile::size).orElse(0L);
-    boolean isOwn = current.filter(seen::hasKeyOf).isPresent();
-    long ownBytes = Math.max(0, (isOwn ? currentBytes : size) - position);
-    return ownBytes + rotatedBytesAhead + (isOwn || directory.hasDatedPath ? 0 : currentBytes);
+    Extent last = extent;
+    Optional<ListedFile> current = ListedFile.at(directory.settings.path());
+    Optional<ListedFile> own = current.filter(last.file()::hasKeyOf);
+    long currentBytes =
+        own.isEmpty() && last.countsCurrent() ? current.map(ListedFile::size).orElse(0L) : 0;
+    if (own.isEmpty() && !last.file().isCompressed()) {
+      own = last.file().refresh();
+    }
+    return Math.max(0, own.map(ListedFile::size).orElse(last.size()) - position)
+        + last.laterBytes()
+        + currentBytes;
+  }
+
+  private static void close(Optional<Successor> held) throws IOException {
+    if (held.isPresent()) {
+      held.get().view().close();
+    }
   }
 
   @Override
   public void close() throws IOException {
     file.close();
-    if (following.isPresent()) {
-      following.get().close();
-    }
+    close(successor);
   }
 }

@@ -3,6 +3,7 @@ package io.picsou.rsm.internal.rotation;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.rsm.internal.FileOffset;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 
@@ -11,11 +12,18 @@ import java.util.Objects;
  * (docs/reference/records.md).
  *
  * @param first the number of the file's first line, or 0 if the log begins within the file
- * @param inode a hint at which of several files it is, or 0 if it is unknown
+ * @param inode that of the file, or 0 if it is unknown
+ * @param created the birth time of the file, or 0 if it is unknown
+ * @param previousSize the size of the last earlier file that is not empty, or 0
  * @param fingerprint that of the log, whose first file may have been deleted
  */
 public record RotationFields(
-    long first, long inode, Predecessor previous, LogFingerprint fingerprint) {
+    long first,
+    long inode,
+    long created,
+    long previousSize,
+    ListingRecord listing,
+    LogFingerprint fingerprint) {
   /** The field in which an operator names the file of the next line. No source writes it. */
   public static final String FILE = "file";
 
@@ -23,14 +31,15 @@ public record RotationFields(
   public static final String LINE = "line";
 
   /**
-   * The field for the line that ends at the offset's position, if reading resumes after an earlier
-   * line of the same file. No source writes it.
+   * The field for the line that ends at the offset's position, if lines of the same file are read
+   * again. No source writes it.
    */
   public static final String POSITION_SEQUENCE = "position_seq";
 
+  public static final String LISTING = "listing";
   static final String FIRST = "first";
   private static final String INODE = "inode";
-  private static final String PREVIOUS_ID = "previous_inode";
+  private static final String CREATED = "created";
   private static final String PREVIOUS_SIZE = "previous_size";
   private static final String FINGERPRINT = "fingerprint";
 
@@ -39,13 +48,33 @@ public record RotationFields(
     return new RotationFields(
         number(offset, FIRST, 1),
         number(offset, INODE, 0),
-        new Predecessor(number(offset, PREVIOUS_SIZE, 0), number(offset, PREVIOUS_ID, 0)),
+        number(offset, CREATED, 0),
+        number(offset, PREVIOUS_SIZE, 0),
+        offset.get(LISTING) instanceof String text ? ListingRecord.parse(text) : convert(offset),
         LogFingerprint.parse(
             Objects.toString(offset.get(FINGERPRINT), LogFingerprint.UNKNOWN.toString())));
   }
 
+  /**
+   * Offsets of 1.7.0 to 1.9.0 describe only the previous file. From 1.8.0 on, {@code
+   * previous_inode} has bit 52 set, and that file's checksum in the 26 bits below it.
+   */
+  private static ListingRecord convert(Map<String, ?> offset) {
+    long size = number(offset, PREVIOUS_SIZE, 0);
+    long id = number(offset, "previous_inode", 0);
+    int checksum =
+        id >>> 52 == 0 ? Content.ANY_CHECKSUM : (int) (id >>> 26) & Content.CHECKSUM_MASK;
+    return ListingRecord.ofPrevious(
+        size == 0 || id == 0 ? List.of() : List.of(new Content((int) size, checksum)));
+  }
+
   static long number(Map<String, ?> offset, String field, long absent) {
     return offset.get(field) instanceof Number number ? number.longValue() : absent;
+  }
+
+  /** Returns whether a file is certainly the one of the offset, as long as it is not compressed. */
+  boolean identifies(ListedFile file) {
+    return file.inode() == inode && file.created() == created;
   }
 
   /** Returns the fields for a replay, which compares the end of the file with a recorded offset. */
@@ -61,8 +90,9 @@ public record RotationFields(
     return Map.ofEntries(
         Map.entry(FIRST, first),
         Map.entry(INODE, inode),
-        Map.entry(PREVIOUS_ID, previous.id()),
-        Map.entry(PREVIOUS_SIZE, previous.size()),
+        Map.entry(CREATED, created),
+        Map.entry(PREVIOUS_SIZE, previousSize),
+        Map.entry(LISTING, listing.toString()),
         Map.entry(FINGERPRINT, fingerprint.toString()));
   }
 }

@@ -134,7 +134,7 @@ public final class LogDifferences {
         ? text
         : text
             + ". If the logs are rotated, their oldest files may begin with different lines. See"
-            + " docs/connectors/rotation.md#align-the-replicas";
+            + " docs/repair-log-files.md#align-the-replicas";
   }
 
   private void report(Peer peer, long entry, String finding) {

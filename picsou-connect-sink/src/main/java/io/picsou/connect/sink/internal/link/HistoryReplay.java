@@ -73,6 +73,7 @@ public final class HistoryReplay {
   private final PartitionConsumer consumer;
   private final PartitionCursor head;
   private final boolean findsAllSnapshots;
+  private final Duration maxSilence;
 
   /** The sender reports this entry as QUACKed without an acknowledgment. */
   private final long openedAfter;
@@ -101,6 +102,7 @@ public final class HistoryReplay {
   private long fedBytes;
   private long readBytes;
   private long startedNanos;
+  private long recordNanos;
   private long feedingSinceNanos;
   private long endedNanos;
   private Duration backoff = MAX_BACKOFF;
@@ -108,6 +110,8 @@ public final class HistoryReplay {
   /**
    * @param findsAllSnapshots whether to report all snapshots after a gap, instead of only the
    *     first. If senders may be Byzantine, a receiver needs several of them to report the same one
+   * @param readsInBackground whether the worker keeps looking for old records while the consumer is
+   *     at the head, as {@code picsou run} does. A replay then need not wait for them
    */
   public HistoryReplay(
       Sender sender,
@@ -115,7 +119,9 @@ public final class HistoryReplay {
       PartitionConsumer consumer,
       PartitionCursor head,
       boolean findsAllSnapshots,
+      boolean readsInBackground,
       long nowNanos) {
+    this.maxSilence = readsInBackground ? MAX_INTERRUPTION : TIMEOUT;
     this.sender = sender;
     this.log = log;
     this.consumer = consumer;
@@ -209,6 +215,7 @@ public final class HistoryReplay {
     delaysNewEntries = sender.taken() > takenAtStart;
     takenAtStart = sender.taken();
     startedNanos = nowNanos;
+    recordNanos = nowNanos;
   }
 
   /** Processes a record of a replay. Returns false if the rest of the batch must be discarded. */
@@ -216,6 +223,7 @@ public final class HistoryReplay {
       throws InterruptedException {
     long next = cursor.next();
     readBytes += entries.sizeBytes();
+    recordNanos = nowNanos;
     if (cursor.read(entries, record) && entries.last() >= next) {
       if (fedBytes + pendingBytes == 0) {
         feedingSinceNanos = nowNanos;
@@ -248,7 +256,8 @@ public final class HistoryReplay {
     if (hasAnswer) {
       report();
     }
-    if (hasAnswer || isSpent || sender.historyWanted() == 0) {
+    boolean isSilent = !cursor.isPastHighest() && nowNanos - recordNanos >= maxSilence.toNanos();
+    if (hasAnswer || isSpent || isSilent || sender.historyWanted() == 0) {
       returnToHead(nowNanos);
     }
   }
