@@ -2,6 +2,7 @@ package io.picsou.runner;
 
 import io.picsou.connect.config.RsmSettings;
 import io.picsou.connect.config.SourceHealth;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -38,6 +39,13 @@ final class LogOffsets {
   /** Returns whether an offset has more than a sequence number by which to recognize its log. */
   static boolean identifiesLog(Map<String, ?> offset) {
     return offset.size() > 1;
+  }
+
+  /** Leaves out the description of a rotated log's other files, which only a restart checks. */
+  static Map<String, ?> forReplay(Map<String, ?> offset) {
+    Map<String, ?> shorter = new HashMap<>(offset);
+    shorter.remove("listing");
+    return shorter;
   }
 
   /** Returns whether an offset has fields without which its reader may have to scan the log. */

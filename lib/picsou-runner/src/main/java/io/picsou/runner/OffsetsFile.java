@@ -171,7 +171,7 @@ final class OffsetsFile implements AutoCloseable {
   private void keepEarlier(String connector, Map<String, ?> partition, Map<String, ?> offset) {
     long head = LogOffsets.sequence(offset);
     List<Long> kept = new ArrayList<>(history(connector, partition).keySet());
-    put(connector, earlier(partition, head), offset);
+    put(connector, earlier(partition, head), LogOffsets.forReplay(offset));
     Map<Map<String, ?>, Map<String, ?>> stored = connectors.get(connector);
     kept.removeIf(sequence -> !stored.containsKey(earlier(partition, sequence)));
     long above = head;

@@ -201,10 +201,13 @@ final class RotationFollower extends PollingReader {
   }
 
   private String describe(String finding) {
-    return ("%s cannot be followed after line %d, which is where this source has stopped or last"
-            + " committed. %s Do not reset the offsets. See"
-            + " docs/troubleshooting.md#a-rotated-file-is-missing")
-        .formatted(path, Math.max(skipUpTo, last), finding);
+    long line = Math.max(skipUpTo, last);
+    String page = "See docs/repair-log-files.md#a-rotated-file-is-missing";
+    return line == 0
+        ? "%s cannot be read from its beginning. %s %s".formatted(path, finding, page)
+        : ("%s cannot be followed after line %d, which is where this source has stopped or last"
+                + " committed. %s Do not reset the offsets. %s")
+            .formatted(path, line, finding, page);
   }
 
   private Frame readOpen(int maxBytes) throws IOException {

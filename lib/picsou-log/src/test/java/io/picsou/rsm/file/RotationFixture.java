@@ -101,7 +101,9 @@ abstract class RotationFixture {
 
   void assertStopsBefore(long line, String reason) {
     assertThatThrownBy(this::read)
-        .hasMessageContainingAll("cannot be followed after line " + (line - 1), reason);
+        .hasMessageContainingAll(
+            line == 1 ? "from its beginning" : "cannot be followed after line " + (line - 1),
+            reason);
     assertThat(lines).hasSize((int) line - 1);
   }
 

@@ -73,7 +73,7 @@ public final class HistoryReplay {
   private final PartitionConsumer consumer;
   private final PartitionCursor head;
   private final boolean findsAllSnapshots;
-  private final Duration maxSilence;
+  private final boolean readsInBackground;
 
   /** The sender reports this entry as QUACKed without an acknowledgment. */
   private final long openedAfter;
@@ -121,7 +121,7 @@ public final class HistoryReplay {
       boolean findsAllSnapshots,
       boolean readsInBackground,
       long nowNanos) {
-    this.maxSilence = readsInBackground ? MAX_INTERRUPTION : TIMEOUT;
+    this.readsInBackground = readsInBackground;
     this.sender = sender;
     this.log = log;
     this.consumer = consumer;
@@ -256,10 +256,17 @@ public final class HistoryReplay {
     if (hasAnswer) {
       report();
     }
-    boolean isSilent = !cursor.isPastHighest() && nowNanos - recordNanos >= maxSilence.toNanos();
-    if (hasAnswer || isSpent || isSilent || sender.historyWanted() == 0) {
+    if (hasAnswer || isSpent || yields(nowNanos) || sender.historyWanted() == 0) {
       returnToHead(nowNanos);
     }
+  }
+
+  /** Whether to look for new entries, while the worker keeps reading the old ones. */
+  private boolean yields(long nowNanos) {
+    return readsInBackground
+        && !cursor.isPastHighest()
+        && (nowNanos - recordNanos >= MAX_INTERRUPTION.toNanos()
+            || nowNanos - startedNanos >= LINGER_CUTOFF.toNanos());
   }
 
   /**
