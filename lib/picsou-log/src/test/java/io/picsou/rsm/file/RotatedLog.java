@@ -445,6 +445,9 @@ final class RotatedLog {
   /** Deletes the oldest file, unless the rotator no longer finds it. */
   void deleteOldest() throws IOException {
     Path oldest = rotated.remove(0);
+if (oldest.toString().endsWith(".tmp")) {
+Files.deleteIfExists(Path.of(oldest.toString().replace("812345678901.tmp", ".gz")));
+}
     if (!decompressed.contains(oldest) && !lost.contains(oldest)) {
       delete(oldest);
     }

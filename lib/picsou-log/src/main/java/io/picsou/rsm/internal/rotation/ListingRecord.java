@@ -188,7 +188,7 @@ public record ListingRecord(
         oldestRecorded = index;
       }
       // No rotator deletes a temporary file, so it can outlive the recorded files after it.
-      if (match >= 0 || !found.hasLines() || (!isComplete && listing.get(index).isTemporary())) {
+      if (match >= 0 || !found.hasLines() || (!isComplete && Forms.isTemporary(listing.get(index).file()))) {
         continue;
       }
       Content expected = left > 0 ? earlier.get(left - 1) : Content.UNREADABLE;
