@@ -5,7 +5,7 @@ unset CDPATH
 cd "$(dirname "$0")/.."
 . scripts/lib.sh
 
-directory=$(scripts/install-shellcheck.sh)
+directory=$(scripts/install.sh shellcheck)
 
 scripts=()
 while IFS= read -r -d '' file; do

@@ -3,7 +3,7 @@
 #   up     starts everything and waits until the connectors are registered; Prometheus and Grafana watch them
 #   down   stops everything and removes its data
 #   check  in a project of its own: up, puts a key into A, waits until B has it, starts Prometheus, down
-#          It prefers the Compose of install-compose.sh.
+#          It prefers the Compose of install.sh.
 #   etcdctl SERVICE ARGUMENT...  runs etcdctl at one member after `up`, such as: etcdctl a0 put greeting hello
 set -euo pipefail
 unset CDPATH
@@ -33,10 +33,10 @@ registered() {
   [[ "$(registration)" == exited* ]]
 }
 
-# The local images of with-containers.sh have the oldest supported versions, but docker-compose.yml names current ones.
+# The local images of containers.sh have the oldest supported versions, but docker-compose.yml names current ones.
 use_current_images() {
   if [[ "${ETCD_IMAGE:-}" == picsou-local/etcd && "${KAFKA_IMAGE:-}" == picsou-local/kafka ]]; then
-    scripts/build-images.sh --current
+    scripts/images.sh local --current
     export ETCD_IMAGE=picsou-local/etcd:current KAFKA_IMAGE=picsou-local/kafka:current
   fi
 }
@@ -82,7 +82,7 @@ prometheus_is_ready() {
 
 check() {
   if [ -z "${PICSOU_COMPOSE:-}" ]; then
-    PICSOU_COMPOSE=$(scripts/install-compose.sh) || say "the check continues with the installed Compose"
+    PICSOU_COMPOSE=$(scripts/install.sh compose) || say "the check continues with the installed Compose"
   fi
   # Any free port, so that it runs beside an `up`.
   export PICSOU_A_PORT='' PICSOU_B_PORT='' PICSOU_WORKER_A_PORT='' PICSOU_WORKER_B_PORT=''
@@ -90,7 +90,7 @@ check() {
   # In such a short run, the optimizing JIT compiler costs more than it gains.
   export PICSOU_JAVA_OPTIONS=-XX:TieredStopAtLevel=1
   project=picsou-check
-  scripts/unpack-plugins.sh
+  scripts/dist.sh --unpack-plugins
   trap down EXIT
   down
   up
@@ -107,7 +107,7 @@ check() {
 
 case "${1:-}" in
   up)
-    scripts/unpack-plugins.sh
+    scripts/dist.sh --unpack-plugins
     up
     watch
     ;;

@@ -77,7 +77,7 @@ configured_engine() {
   echo "${DOCKER_HOST:-$(timeout 10 docker context inspect --format '{{.Endpoints.docker.Host}}' 2>/dev/null)}"
 }
 
-# Prints the DOCKER_HOST of a running container engine: that of the docker command, the default one, or that of start-engine.sh.
+# Prints the DOCKER_HOST of a running container engine: that of the docker command, the default one, or that of containers.sh.
 # It prints nothing for a context that needs more than an address, such as certificates. Fails if no engine answers.
 running_engine() {
   local host hosts=("$(configured_engine)")
@@ -93,7 +93,7 @@ running_engine() {
 
 # Points the following commands at a running engine, and starts one if none answers.
 use_engine() {
-  DOCKER_HOST="$(scripts/start-engine.sh)"
+  DOCKER_HOST="$(scripts/containers.sh --engine)"
   if [ -n "$DOCKER_HOST" ]; then export DOCKER_HOST; else unset DOCKER_HOST; fi
 }
 

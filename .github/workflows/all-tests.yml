@@ -20,17 +20,17 @@ jobs:
       fail-fast: false
       matrix:
         target:
-          - test-all PARTS=protocol
-          - test-all PARTS=etcd
-          - test-all PARTS=connect
-          - test-all PARTS=pair
-          - test-all PARTS=life-cycle
-          - test-all PARTS=release
-          - test-all PARTS=bench
-          - test-all PARTS='check compose'
-          - test-etcd RELEASE=3.6.17
-          - test-etcd RELEASE=3.7.0
-          - soak
+          - test SUITE=all PARTS=protocol
+          - test SUITE=all PARTS=etcd
+          - test SUITE=all PARTS=connect
+          - test SUITE=all PARTS=pair
+          - test SUITE=all PARTS=life-cycle
+          - test SUITE=all PARTS=release
+          - test SUITE=all PARTS=bench
+          - test SUITE=all PARTS='check compose'
+          - test SUITE=etcd RELEASE=3.6.17
+          - test SUITE=etcd RELEASE=3.7.0
+          - test SUITE=soak
     steps:
       - uses: actions/checkout@v5
         with:

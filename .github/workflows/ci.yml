@@ -23,7 +23,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        target: [check, test, test-ci, test-production]
+        target: [check, test, test SUITE=ci, test SUITE=production]
     steps:
       - uses: actions/checkout@v5
         with:

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.etcd.replication.read.EtcdLogReader;
+import io.picsou.etcd.replication.read.EtcdOffset;
 import io.picsou.rsm.etcd.EtcdRevision;
-import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
-import io.picsou.rsm.etcd.internal.read.EtcdOffset;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -3,12 +3,12 @@ package io.picsou.it.connectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.picsou.connect.config.internal.Placement;
+import io.picsou.common.connect.Placement;
 import io.picsou.connect.sink.EtcdSinkTask;
 import io.picsou.connect.source.EtcdSourceTask;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.it.fixtures.TaskContexts;
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.picsou.it.connectors;
 
-import static io.picsou.rsm.etcd.EtcdClient.deleteOp;
-import static io.picsou.rsm.etcd.EtcdClient.putOp;
+import static io.picsou.etcd.client.EtcdClient.deleteOp;
+import static io.picsou.etcd.client.EtcdClient.putOp;
 
 import io.etcd.jetcd.api.RequestOp;
 import io.grpc.StatusRuntimeException;
-import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.etcd.client.EtcdClient;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

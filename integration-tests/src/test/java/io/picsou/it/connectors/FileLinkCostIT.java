@@ -8,10 +8,10 @@ import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.math.Quantiles;
+import io.picsou.common.local.LocalPorts;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.local.LocalPorts;
 import io.picsou.testcontainers.ConnectRest;
 import io.picsou.testkit.ConnectWorkers;
 import io.picsou.testkit.Host;

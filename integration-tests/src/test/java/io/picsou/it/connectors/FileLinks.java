@@ -8,11 +8,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.picsou.common.local.LocalPorts;
 import io.picsou.it.fixtures.ConnectProcess;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.local.LocalPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

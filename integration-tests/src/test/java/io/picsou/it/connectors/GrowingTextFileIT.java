@@ -4,7 +4,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.local.LocalPorts;
+import io.picsou.common.local.LocalPorts;
 import io.picsou.testkit.Host;
 import io.picsou.testkit.Jvm;
 import io.picsou.testkit.ServerProcess;

@@ -3,11 +3,11 @@ package io.picsou.it.connectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.picsou.connect.config.internal.Placement;
+import io.picsou.common.connect.Placement;
+import io.picsou.common.local.LocalPorts;
 import io.picsou.connect.sink.PicsouSinkTask;
 import io.picsou.connect.source.PicsouSourceTask;
 import io.picsou.it.fixtures.TaskContexts;
-import io.picsou.local.LocalPorts;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,13 +4,13 @@ import static io.picsou.it.fixtures.StatusRuns.status;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.picsou.common.local.LocalPorts;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.it.fixtures.ConnectProcess;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.local.LocalPorts;
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

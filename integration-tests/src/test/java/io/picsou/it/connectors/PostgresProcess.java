@@ -1,6 +1,6 @@
 package io.picsou.it.connectors;
 
-import io.picsou.local.LocalPorts;
+import io.picsou.common.local.LocalPorts;
 import io.picsou.testkit.Host;
 import io.picsou.testkit.InstalledProgram;
 import io.picsou.testkit.ServerProcess;

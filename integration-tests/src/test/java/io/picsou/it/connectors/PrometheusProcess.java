@@ -2,8 +2,8 @@ package io.picsou.it.connectors;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.picsou.common.local.LocalPorts;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.local.LocalPorts;
 import io.picsou.testkit.Host;
 import io.picsou.testkit.InstalledProgram;
 import io.picsou.testkit.ServerProcess;

@@ -3,8 +3,8 @@ package io.picsou.it.connectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdConfig;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -20,9 +20,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The package {@code io.picsou.connect.source.internal.inspection} depends on behavior that
- * Connect's API does not specify. This test runs sources with and without it, in real workers of
- * the oldest and the newest supported Kafka.
+ * The package {@code io.picsou.connect.source.inspection} depends on behavior that Connect's API
+ * does not specify. This test runs sources with and without it, in real workers of the oldest and
+ * the newest supported Kafka.
  */
 @Tag("slow")
 class SendChecksIT {

@@ -1,5 +1,6 @@
 package io.picsou.it.docs;
 
+import io.picsou.common.metrics.MetricDescription;
 import io.picsou.connect.sink.EtcdSinkConnector;
 import io.picsou.connect.sink.FileSinkConnector;
 import io.picsou.connect.sink.PicsouSinkConnector;
@@ -11,7 +12,6 @@ import io.picsou.connect.source.FileSourceConnector;
 import io.picsou.connect.source.PicsouSourceConnector;
 import io.picsou.connect.source.ResilientDbSourceConnector;
 import io.picsou.connect.source.RsmSourceConnector;
-import io.picsou.transport.internal.metrics.MetricDescription;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import io.picsou.transport.internal.metrics.MetricDescription;
+import io.picsou.common.metrics.MetricDescription;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

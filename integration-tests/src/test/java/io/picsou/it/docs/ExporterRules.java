@@ -1,7 +1,7 @@
 package io.picsou.it.docs;
 
-import io.picsou.transport.internal.metrics.MetricDescription;
-import io.picsou.transport.internal.metrics.MetricDescription.Kind;
+import io.picsou.common.metrics.MetricDescription;
+import io.picsou.common.metrics.MetricDescription.Kind;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;

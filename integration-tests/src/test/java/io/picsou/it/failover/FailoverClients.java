@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.grpc.StatusRuntimeException;
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.internal.client.EtcdErrors;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.connection.EtcdErrors;
 import io.picsou.testcontainers.EtcdContainers;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.picsou.it.failover;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.etcd.client.EtcdClient;
 import io.picsou.it.fixtures.ContainerFixture;
-import io.picsou.rsm.etcd.EtcdClient;
 import io.picsou.testcontainers.EtcdPair;
 import io.picsou.testcontainers.PicsouContainer.Result;
 import org.junit.jupiter.api.AfterEach;

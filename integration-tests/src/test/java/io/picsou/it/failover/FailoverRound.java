@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.cli.Picsou;
 import io.picsou.cli.PicsouProcess;
+import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.it.failover.FailoverSites.Restore;
-import io.picsou.rsm.etcd.EtcdCluster;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

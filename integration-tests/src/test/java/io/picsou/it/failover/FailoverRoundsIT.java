@@ -1,17 +1,17 @@
 package io.picsou.it.failover;
 
+import io.picsou.common.local.LocalPorts;
+import io.picsou.etcd.client.EtcdCluster;
+import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.etcd.client.Etcdctl;
 import io.picsou.it.fixtures.ConnectProcess;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.local.LocalPorts;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.EtcdCluster;
-import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.Etcdctl;
-import io.picsou.rsm.etcd.mirror.Mirror;
-import io.picsou.rsm.etcd.mirror.MirrorEnd;
-import io.picsou.rsm.etcd.mirror.MirrorOptions;
-import io.picsou.rsm.etcd.mirror.MirrorSettings;
+import io.picsou.standby.mirror.Mirror;
+import io.picsou.standby.mirror.MirrorEnd;
+import io.picsou.standby.mirror.MirrorOptions;
+import io.picsou.standby.mirror.MirrorSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

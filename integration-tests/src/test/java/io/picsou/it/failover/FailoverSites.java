@@ -1,8 +1,8 @@
 package io.picsou.it.failover;
 
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
-import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
+import io.picsou.etcd.client.Etcdctl;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -3,10 +3,10 @@ package io.picsou.it.golden;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.connect.source.internal.capture.CaptureConfig;
-import io.picsou.connect.source.internal.capture.KeyDigests;
-import io.picsou.connect.source.internal.capture.PrefixList;
-import io.picsou.connect.source.internal.capture.StartPlan;
+import io.picsou.connect.source.capture.CaptureConfig;
+import io.picsou.connect.source.capture.KeyDigests;
+import io.picsou.connect.source.capture.PrefixList;
+import io.picsou.connect.source.capture.StartPlan;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,17 +1,17 @@
 package io.picsou.it.golden;
 
-import static io.picsou.rsm.etcd.EtcdClient.bytes;
+import static io.picsou.etcd.client.EtcdClient.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.connect.config.internal.FailureCode;
-import io.picsou.connect.sink.internal.topic.RecordDecoder;
-import io.picsou.connect.source.internal.capture.CaptureOffset;
-import io.picsou.connect.source.internal.capture.PrefixList;
+import io.picsou.common.connect.FailureCode;
+import io.picsou.connect.sink.topic.RecordDecoder;
+import io.picsou.connect.source.capture.CaptureOffset;
+import io.picsou.connect.source.capture.PrefixList;
 import io.picsou.core.entry.Entry;
+import io.picsou.etcd.replication.entries.DecodedEntry;
+import io.picsou.etcd.replication.records.SnapshotChunk;
 import io.picsou.rsm.etcd.EtcdRevision;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
-import io.picsou.rsm.etcd.internal.entries.DecodedEntry;
-import io.picsou.rsm.etcd.internal.records.SnapshotChunk;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,16 +1,16 @@
 package io.picsou.it.golden;
 
-import static io.picsou.rsm.etcd.EtcdClient.bytes;
+import static io.picsou.etcd.client.EtcdClient.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.rsm.EntryApplier;
-import io.picsou.rsm.etcd.internal.failover.RescueFile;
-import io.picsou.rsm.etcd.internal.failover.RescueFile.Kind;
-import io.picsou.rsm.etcd.internal.failover.RescueReader;
 import io.picsou.rsm.file.FileApplier;
 import io.picsou.rsm.file.FileConfig;
 import io.picsou.rsm.file.FileLogReader;
+import io.picsou.standby.failover.RescueFile;
+import io.picsou.standby.failover.RescueFile.Kind;
+import io.picsou.standby.failover.RescueReader;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

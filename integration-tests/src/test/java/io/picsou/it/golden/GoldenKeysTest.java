@@ -1,38 +1,38 @@
 package io.picsou.it.golden;
 
-import static io.picsou.rsm.etcd.EtcdClient.bytes;
+import static io.picsou.etcd.client.EtcdClient.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
-import io.picsou.rsm.etcd.internal.conflict.ForeignKeySet;
-import io.picsou.rsm.etcd.internal.history.MirrorHistory;
-import io.picsou.rsm.etcd.internal.history.OffsetDigest;
-import io.picsou.rsm.etcd.internal.history.RaftPosition;
-import io.picsou.rsm.etcd.internal.lease.Heartbeat;
-import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
-import io.picsou.rsm.etcd.internal.lease.LeaseRecord;
-import io.picsou.rsm.etcd.internal.lease.LeaseSwitch;
-import io.picsou.rsm.etcd.internal.lease.SourceFact;
-import io.picsou.rsm.etcd.internal.lease.TtlTable;
-import io.picsou.rsm.etcd.internal.records.DrainReport;
-import io.picsou.rsm.etcd.internal.records.Fence;
-import io.picsou.rsm.etcd.internal.records.LinkId;
-import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
-import io.picsou.rsm.etcd.internal.records.PartialEntry;
-import io.picsou.rsm.etcd.internal.records.RewriteRecord;
-import io.picsou.rsm.etcd.internal.records.RoleRecord;
-import io.picsou.rsm.etcd.internal.records.RoleRecord.Role;
-import io.picsou.rsm.etcd.internal.records.SinkCheckpoint;
-import io.picsou.rsm.etcd.internal.records.SinkKeys;
-import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
-import io.picsou.rsm.etcd.internal.snapshot.LogOwner;
-import io.picsou.rsm.etcd.internal.snapshot.RestoreGuard;
-import io.picsou.rsm.etcd.internal.timeline.Anchor;
-import io.picsou.rsm.etcd.internal.timeline.AppliedHistory;
-import io.picsou.rsm.etcd.internal.timeline.Lineage;
-import io.picsou.rsm.etcd.keys.KeyIntervals;
+import io.picsou.etcd.client.keys.KeyIntervals;
+import io.picsou.etcd.replication.conflict.ForeignKeySet;
+import io.picsou.etcd.replication.history.MirrorHistory;
+import io.picsou.etcd.replication.history.OffsetDigest;
+import io.picsou.etcd.replication.history.RaftPosition;
+import io.picsou.etcd.replication.lease.Heartbeat;
+import io.picsou.etcd.replication.lease.LeaseKeys;
+import io.picsou.etcd.replication.lease.LeaseRecord;
+import io.picsou.etcd.replication.lease.LeaseSwitch;
+import io.picsou.etcd.replication.lease.SourceFact;
+import io.picsou.etcd.replication.lease.TtlTable;
+import io.picsou.etcd.replication.records.DrainReport;
+import io.picsou.etcd.replication.records.Fence;
+import io.picsou.etcd.replication.records.LinkId;
+import io.picsou.etcd.replication.records.MirrorCheckpoint;
+import io.picsou.etcd.replication.records.PartialEntry;
+import io.picsou.etcd.replication.records.RewriteRecord;
+import io.picsou.etcd.replication.records.RoleRecord;
+import io.picsou.etcd.replication.records.RoleRecord.Role;
+import io.picsou.etcd.replication.records.SinkCheckpoint;
+import io.picsou.etcd.replication.records.SinkKeys;
+import io.picsou.etcd.replication.records.SnapshotMarker;
+import io.picsou.etcd.replication.snapshot.LogOwner;
+import io.picsou.etcd.replication.snapshot.RestoreGuard;
+import io.picsou.etcd.replication.timeline.Anchor;
+import io.picsou.etcd.replication.timeline.AppliedHistory;
+import io.picsou.etcd.replication.timeline.Lineage;
 import java.io.IOException;
 import java.lang.reflect.Method;
 import java.nio.file.Files;
@@ -309,7 +309,7 @@ class GoldenKeysTest {
     ByteString key = LeaseKeys.of(MIRROR_CHECKPOINT, APPLIED).promotion("manifest");
     // The class is package-private.
     Method decode =
-        Class.forName("io.picsou.rsm.etcd.internal.promotion.Manifest")
+        Class.forName("io.picsou.standby.promotion.Manifest")
             .getDeclaredMethod("decode", ByteString.class);
 
     assertThat(values(release, "bumped-b", key))
@@ -326,7 +326,7 @@ class GoldenKeysTest {
     Lineage lineage = Lineage.parse(last(values(release, "gap-a", LOG.pastTimelines())));
     long anchor = last(lineage.timelines()).last();
     // The class is package-private.
-    Class<?> witness = Class.forName("io.picsou.rsm.etcd.internal.timeline.Witness");
+    Class<?> witness = Class.forName("io.picsou.etcd.replication.timeline.Witness");
     Method parse = witness.getDeclaredMethod("parse", String.class);
     Object checksum =
         ReflectionSupport.invokeMethod(

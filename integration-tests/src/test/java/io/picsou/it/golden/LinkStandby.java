@@ -1,12 +1,12 @@
 package io.picsou.it.golden;
 
-import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.internal.client.KvClient;
-import io.picsou.rsm.etcd.internal.failover.RepairStore;
-import io.picsou.rsm.etcd.internal.failover.Site;
-import io.picsou.rsm.etcd.internal.records.LinkId;
-import io.picsou.rsm.etcd.internal.records.RevisionFloor;
-import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.etcd.client.connection.KvClient;
+import io.picsou.etcd.replication.records.LinkId;
+import io.picsou.etcd.replication.records.RevisionFloor;
+import io.picsou.etcd.replication.records.Scope;
+import io.picsou.standby.failover.RepairStore;
+import io.picsou.standby.failover.Site;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

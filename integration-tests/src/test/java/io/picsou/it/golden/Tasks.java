@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.picsou.cli.Picsou;
-import io.picsou.connect.config.internal.Placement;
+import io.picsou.common.connect.Placement;
 import io.picsou.connect.sink.EtcdSinkTask;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.it.fixtures.TaskContexts;
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.internal.records.SinkKeys;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.picsou.it.isolation;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
+import io.picsou.etcd.client.TestCertificate;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.rsm.etcd.TestCertificate;
 import io.picsou.testkit.Jvm;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;

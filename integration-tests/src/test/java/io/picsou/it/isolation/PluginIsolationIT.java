@@ -2,9 +2,9 @@ package io.picsou.it.isolation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.common.local.LocalPorts;
+import io.picsou.etcd.client.TestCertificate;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.local.LocalPorts;
-import io.picsou.rsm.etcd.TestCertificate;
 import io.picsou.testkit.Jvm;
 import java.io.IOException;
 import java.net.URL;

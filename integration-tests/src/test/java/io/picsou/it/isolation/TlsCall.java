@@ -3,8 +3,8 @@ package io.picsou.it.isolation;
 import io.grpc.Server;
 import io.picsou.transport.ConnectionOptions;
 import io.picsou.transport.TlsFiles;
-import io.picsou.transport.internal.grpc.GrpcFactory;
-import io.picsou.transport.internal.handshake.TlsContexts;
+import io.picsou.transport.grpc.GrpcFactory;
+import io.picsou.transport.handshake.TlsContexts;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;
 

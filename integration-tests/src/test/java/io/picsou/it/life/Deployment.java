@@ -1,8 +1,8 @@
 package io.picsou.it.life;
 
 import com.google.common.io.Closer;
+import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.rsm.etcd.EtcdConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

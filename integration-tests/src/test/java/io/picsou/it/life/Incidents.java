@@ -2,7 +2,7 @@ package io.picsou.it.life;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.pair.internal.rest.RegisteredConnector;
+import io.picsou.standby.pair.rest.RegisteredConnector;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

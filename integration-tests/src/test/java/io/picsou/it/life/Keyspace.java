@@ -5,7 +5,7 @@ import com.google.common.collect.Sets;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
-import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.etcd.client.EtcdClient;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;

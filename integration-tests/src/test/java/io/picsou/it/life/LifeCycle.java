@@ -26,7 +26,7 @@ final class LifeCycle {
   static void run(Path directory, long seed, Plan plan) throws IOException, InterruptedException {
     History history = new History();
     Causes causes = new Causes();
-    String replay = "make life-cycle SEED=%d PLAN=%s".formatted(seed, plan);
+    String replay = "make test SUITE=life-cycle SEED=%d PLAN=%s".formatted(seed, plan);
     String current = "The setup";
     Journal.add(replay);
     try (Deployment pair = new Deployment(directory, seed)) {

@@ -1,6 +1,6 @@
 package io.picsou.it.life;
 
-import io.picsou.local.LocalPorts;
+import io.picsou.common.local.LocalPorts;
 import io.picsou.testkit.TcpProxy;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -5,8 +5,8 @@ import static io.picsou.it.life.Commands.PATIENT;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Maps;
+import io.picsou.etcd.client.Etcdctl;
 import io.picsou.it.life.Commands.Result;
-import io.picsou.rsm.etcd.Etcdctl;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -109,7 +109,7 @@ final class Operations {
   /** Follows docs/install.md. Replication continues between the backup and the restore. */
   void bump() {
     assertThat(Etcdctl.canBumpRevision())
-        .as("-Dpicsou.etcd names the folder that scripts/install-newer-etcd.sh prints")
+        .as("-Dpicsou.etcd names the folder that scripts/install.sh newer-etcd prints")
         .isTrue();
     SiteEtcd standby = pair.standby().etcd();
     long lead = Math.max(0, pair.primary().etcd().read().revision() - standby.read().revision());

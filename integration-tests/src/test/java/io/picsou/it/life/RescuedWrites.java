@@ -3,7 +3,7 @@ package io.picsou.it.life;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.it.fixtures.RescueFiles;
-import io.picsou.rsm.etcd.internal.failover.RescueFile;
+import io.picsou.standby.failover.RescueFile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

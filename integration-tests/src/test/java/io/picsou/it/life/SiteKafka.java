@@ -1,16 +1,16 @@
 package io.picsou.it.life;
 
 import com.google.common.collect.Sets;
+import io.picsou.etcd.client.Etcdctl;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.pair.internal.rest.ConnectClient;
-import io.picsou.pair.internal.rest.ConnectClient.Request;
-import io.picsou.pair.internal.rest.RegisteredConnector;
-import io.picsou.pair.internal.rest.RestResponse;
-import io.picsou.pair.internal.rest.RestSecurity;
-import io.picsou.pair.internal.rest.WorkerAddress;
-import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.standby.pair.rest.ConnectClient;
+import io.picsou.standby.pair.rest.ConnectClient.Request;
+import io.picsou.standby.pair.rest.RegisteredConnector;
+import io.picsou.standby.pair.rest.RestResponse;
+import io.picsou.standby.pair.rest.RestSecurity;
+import io.picsou.standby.pair.rest.WorkerAddress;
 import io.picsou.testcontainers.ConnectRest;
 import io.picsou.testkit.ConnectWorkers;
 import io.picsou.testkit.Host;

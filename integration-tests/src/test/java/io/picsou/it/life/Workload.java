@@ -6,7 +6,7 @@ import io.etcd.jetcd.api.DeleteRangeRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.Status;
-import io.picsou.rsm.etcd.EtcdClient;
+import io.picsou.etcd.client.EtcdClient;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import com.google.common.io.Closer;
+import io.picsou.common.local.LocalPorts;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.local.LocalPorts;
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

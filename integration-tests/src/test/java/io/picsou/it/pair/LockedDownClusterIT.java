@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.picsou.cli.Picsou;
+import io.picsou.etcd.client.EtcdClient;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.TestFiles;
 import io.picsou.it.pair.LockedDownSide.Policy;
-import io.picsou.rsm.etcd.EtcdClient;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

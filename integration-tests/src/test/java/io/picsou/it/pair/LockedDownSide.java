@@ -1,10 +1,10 @@
 package io.picsou.it.pair;
 
+import io.picsou.common.local.LocalPorts;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.local.LocalPorts;
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.testkit.ConnectWorkers;
 import io.picsou.testkit.Host;
 import io.picsou.testkit.ServerProcess;

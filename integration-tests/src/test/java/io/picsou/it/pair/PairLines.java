@@ -1,7 +1,7 @@
 package io.picsou.it.pair;
 
-import io.picsou.local.LocalPorts;
-import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.common.local.LocalPorts;
+import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.testkit.ConnectWorkers;
 
 /** Writes parts of a pair file. */

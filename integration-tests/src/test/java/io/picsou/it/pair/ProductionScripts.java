@@ -1,8 +1,8 @@
 package io.picsou.it.pair;
 
 import com.google.common.collect.Lists;
+import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.testkit.Host;
 import io.picsou.testkit.ServerProcess;
 import java.io.IOException;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.ResponseHeader;
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
-import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
+import io.picsou.etcd.client.Etcdctl;
 import java.io.StringReader;
 import java.nio.file.Files;
 import java.nio.file.Path;

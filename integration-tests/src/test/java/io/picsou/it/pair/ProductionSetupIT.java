@@ -6,11 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
+import io.picsou.etcd.client.Etcdctl;
 import io.picsou.it.fixtures.RepeatedAction;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
-import io.picsou.rsm.etcd.Etcdctl;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Follows docs/install.md with the files of examples/production. While a client writes, it runs a
  * switch, a bump and a switch back, and accepts no warning. It needs OpenSSL, and the newer etcd
- * that {@code make test-production} provides.
+ * that {@code make test SUITE=production} provides.
  */
 @Tag("slow")
 @Tag("newer-etcd")
@@ -66,7 +66,7 @@ class ProductionSetupIT {
   @Test
   void theGuideLeadsThroughASwitchABumpAndASwitchBack() throws Exception {
     assertThat(Etcdctl.canBumpRevision())
-        .as("-Dpicsou.etcd names the folder that scripts/install-newer-etcd.sh prints")
+        .as("-Dpicsou.etcd names the folder that scripts/install.sh newer-etcd prints")
         .isTrue();
     sites.createSecrets();
     EtcdCluster a = sites.startEtcd("a");

@@ -4,9 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Lists;
 import io.etcd.jetcd.api.KeyValue;
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.Etcdctl;
-import io.picsou.rsm.etcd.internal.readiness.RevisionGap;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.Etcdctl;
+import io.picsou.etcd.replication.readiness.RevisionGap;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

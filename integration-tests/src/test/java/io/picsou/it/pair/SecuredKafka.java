@@ -1,7 +1,7 @@
 package io.picsou.it.pair;
 
+import io.picsou.common.local.LocalPorts;
 import io.picsou.it.fixtures.KafkaJvm;
-import io.picsou.local.LocalPorts;
 import io.picsou.testkit.Host;
 import io.picsou.testkit.KafkaBrokers;
 import io.picsou.testkit.ServerProcess;

@@ -5,11 +5,11 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.collect.Maps;
 import io.picsou.cli.Picsou;
+import io.picsou.common.local.LocalPorts;
+import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.it.fixtures.ConnectProcess;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.local.LocalPorts;
-import io.picsou.rsm.etcd.EtcdCluster;
 import io.picsou.testkit.Host;
 import io.picsou.testkit.KafkaBrokers;
 import java.io.PrintWriter;

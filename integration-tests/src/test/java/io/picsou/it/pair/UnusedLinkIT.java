@@ -3,8 +3,8 @@ package io.picsou.it.pair;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.etcd.client.EtcdClient;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.rsm.etcd.EtcdClient;
 import java.io.IOException;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;

@@ -4,9 +4,9 @@ import static io.picsou.it.release.Terminal.blocks;
 import static io.picsou.it.release.Terminal.quote;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.common.local.LocalPorts;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.local.LocalPorts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

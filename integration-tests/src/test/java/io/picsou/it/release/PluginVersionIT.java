@@ -3,8 +3,8 @@ package io.picsou.it.release;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.picsou.connect.config.ConverterSettings;
-import io.picsou.connect.config.PluginVersion;
+import io.picsou.common.connect.ConverterSettings;
+import io.picsou.common.connect.PluginVersion;
 import io.picsou.it.fixtures.ConnectProcess;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.KafkaProcess;

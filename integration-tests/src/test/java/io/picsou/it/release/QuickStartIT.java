@@ -4,11 +4,11 @@ import static io.picsou.it.release.Terminal.blocks;
 import static io.picsou.it.release.Terminal.quote;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.common.local.LocalPorts;
+import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.local.LocalPorts;
-import io.picsou.rsm.etcd.EtcdCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

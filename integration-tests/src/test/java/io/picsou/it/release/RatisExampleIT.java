@@ -2,10 +2,10 @@ package io.picsou.it.release;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.common.local.LocalPorts;
 import io.picsou.it.fixtures.ConnectProcess;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.local.LocalPorts;
 import io.picsou.runner.ConnectorFile;
 import io.picsou.testkit.Host;
 import io.picsou.testkit.Jvm;

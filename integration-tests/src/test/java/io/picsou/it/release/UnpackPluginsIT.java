@@ -18,7 +18,7 @@ class UnpackPluginsIT {
 
   @Test
   void examplesWhosePermissionsCannotBeChangedDoNotFailTheBuild() throws Exception {
-    for (String script : List.of("scripts/lib.sh", "scripts/unpack-plugins.sh")) {
+    for (String script : List.of("scripts/lib.sh", "scripts/dist.sh")) {
       Files.copy(TestFiles.examples().resolveSibling(script), newFile(script));
     }
     Files.writeString(newFile("pom.xml"), "<revision>1</revision>\n");
@@ -34,7 +34,7 @@ class UnpackPluginsIT {
     Path chmod = Files.writeString(newFile("bin/chmod"), "#!/bin/sh\nexit 1\n");
     assertThat(chmod.toFile().setExecutable(true)).isTrue();
 
-    ProcessBuilder script = new ProcessBuilder("bash", "scripts/unpack-plugins.sh");
+    ProcessBuilder script = new ProcessBuilder("bash", "scripts/dist.sh", "--unpack-plugins");
     script.environment().put("PATH", chmod.getParent() + ":" + System.getenv("PATH"));
     Process process = script.directory(checkout.toFile()).redirectErrorStream(true).start();
     String output = new String(process.getInputStream().readAllBytes(), UTF_8);

@@ -14,7 +14,7 @@ class ArchitectureTest {
       new ClassFileImporter()
           .withImportOption(ImportOption.Predefined.DO_NOT_INCLUDE_TESTS)
           .withImportOption(location -> !location.contains("-tests.jar"))
-          .importPackages("io.picsou.cli", "io.picsou.pair");
+          .importPackages("io.picsou.cli", "io.picsou.standby.pair");
 
   @Test
   void theCommandBuildsNoStoredKeyOrEtcdRequest() {
@@ -32,7 +32,7 @@ class ArchitectureTest {
   void theConnectorPlannerIsPure() {
     noClasses()
         .that()
-        .resideInAPackage("..pair.internal.planner")
+        .resideInAPackage("..pair.planner")
         .should()
         .dependOnClassesThat()
         .haveNameMatching(
@@ -45,9 +45,9 @@ class ArchitectureTest {
   void onlyTheRestClientReadsJsonTrees() {
     noClasses()
         .that()
-        .resideInAnyPackage("..cli.connect..", "..cli.status..", "io.picsou.pair..")
+        .resideInAnyPackage("..cli.connect..", "..cli.status..", "io.picsou.standby.pair..")
         .and()
-        .resideOutsideOfPackage("..pair.internal.rest")
+        .resideOutsideOfPackage("..pair.rest")
         .and()
         .doNotHaveSimpleName("ConnectCluster")
         .should()

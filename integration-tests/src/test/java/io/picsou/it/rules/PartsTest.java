@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks that the parts of {@code make test-all} lose no test. Its script runs on the real sources,
- * but the scripts that it calls only print their arguments.
+ * Checks that the parts of {@code make test SUITE=all} lose no test. Its script runs on the real
+ * sources, but the scripts that it calls only print their arguments.
  */
 class PartsTest {
   private static final Path ROOT = Path.of("..").toAbsolutePath().normalize();
@@ -33,12 +33,17 @@ class PartsTest {
   @BeforeAll
   static void prepareScripts() throws IOException {
     Files.createDirectory(checkout.resolve("scripts"));
-    for (String script : List.of("scripts/test-all.sh", "scripts/lib.sh")) {
-      Files.copy(ROOT.resolve(script), checkout.resolve(script));
-    }
-    writeScript("list-tests.sh", "\"$ROOT/scripts/list-tests.sh\"");
-    writeScript("run-tests.sh", "IFS=';'; echo \"run;$MODULES;$*;\"; [ \"$1\" != \"$FAILING\" ]");
-    for (String script : List.of("make", "install-newer-etcd.sh", "failed-tests.sh")) {
+    Files.copy(ROOT.resolve("scripts/lib.sh"), checkout.resolve("scripts/lib.sh"));
+    Files.copy(ROOT.resolve("scripts/test.sh"), checkout.resolve("scripts/real.sh"));
+    writeScript(
+        "test.sh",
+        """
+        case $1 in
+          list) "$ROOT/scripts/test.sh" list ;;
+          run) shift; IFS=';'; echo "run;$MODULES;$*;"; [ "$1" != "$FAILING" ] ;;
+        esac\
+        """);
+    for (String script : List.of("make", "install.sh")) {
       writeScript(script, "true");
     }
   }
@@ -113,9 +118,12 @@ class PartsTest {
     return selected;
   }
 
-  /** Returns the modules and arguments of each call of run-tests.sh, and checks the exit code. */
+  /**
+   * Returns the modules and arguments of each call of {@code test.sh run}, and checks the exit
+   * code.
+   */
   private static List<String> runs(String parts, String failing) throws Exception {
-    ProcessBuilder builder = new ProcessBuilder("bash", checkout + "/scripts/test-all.sh");
+    ProcessBuilder builder = new ProcessBuilder("bash", checkout + "/scripts/real.sh", "parts");
     builder.environment().remove("MODULES");
     builder.environment().put("PARTS", parts);
     builder.environment().put("FAILING", failing);

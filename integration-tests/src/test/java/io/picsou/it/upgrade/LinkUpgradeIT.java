@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.picsou.cli.PicsouProcess;
+import io.picsou.common.local.LocalPorts;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.local.LocalPorts;
 import io.picsou.rsm.file.FileLogAppender;
 import java.io.IOException;
 import java.nio.file.Files;

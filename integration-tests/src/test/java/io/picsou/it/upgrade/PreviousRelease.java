@@ -3,8 +3,8 @@ package io.picsou.it.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.cli.PicsouProcess;
+import io.picsou.common.local.BoundProcess;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.local.BoundProcess;
 import java.io.File;
 import java.io.IOException;
 import java.nio.channels.FileChannel;

@@ -1,8 +1,8 @@
 package io.picsou.baseline.kafka;
 
 import io.picsou.core.entry.Frame;
+import io.picsou.etcd.replication.history.LogActivity;
 import io.picsou.rsm.EntryApplier;
-import io.picsou.rsm.etcd.internal.history.LogActivity;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Map;

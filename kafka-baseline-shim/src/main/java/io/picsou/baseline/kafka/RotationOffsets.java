@@ -2,9 +2,9 @@ package io.picsou.baseline.kafka;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
+import io.picsou.log.FileOffset;
+import io.picsou.log.ResumableFileReader;
 import io.picsou.rsm.file.FileConfig;
-import io.picsou.rsm.internal.FileOffset;
-import io.picsou.rsm.internal.ResumableFileReader;
 import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

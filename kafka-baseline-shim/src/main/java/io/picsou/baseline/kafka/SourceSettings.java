@@ -3,13 +3,13 @@ package io.picsou.baseline.kafka;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 
 import io.picsou.core.entry.EntryCodec;
-import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
-import io.picsou.rsm.etcd.internal.read.EtcdOffset;
+import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.etcd.replication.read.EtcdLogReader;
+import io.picsou.etcd.replication.read.EtcdOffset;
+import io.picsou.log.generator.GeneratorReader;
+import io.picsou.log.rotation.RotationSettings;
 import io.picsou.rsm.file.FileConfig;
 import io.picsou.rsm.file.FileLogReader;
-import io.picsou.rsm.generator.GeneratorReader;
-import io.picsou.rsm.internal.rotation.RotationSettings;
 import java.nio.file.Path;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;

@@ -1,8 +1,8 @@
 package io.picsou.baseline.kafka;
 
+import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.etcd.replication.apply.EtcdApplier;
 import io.picsou.rsm.EntryApplier;
-import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
 import io.picsou.rsm.file.FileConfig;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;

@@ -1,10 +1,10 @@
 package io.picsou.baseline.kafka;
 
 import io.picsou.core.entry.Frame;
+import io.picsou.log.FileOffset;
+import io.picsou.log.ResumableFileReader;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.file.FileConfig;
-import io.picsou.rsm.internal.FileOffset;
-import io.picsou.rsm.internal.ResumableFileReader;
 import java.time.Duration;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -1,7 +1,7 @@
 package io.picsou.runner;
 
-import io.picsou.connect.config.RsmSettings;
-import io.picsou.connect.config.SourceHealth;
+import io.picsou.common.connect.RsmSettings;
+import io.picsou.common.connect.SourceHealth;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;

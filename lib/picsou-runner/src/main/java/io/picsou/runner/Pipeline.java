@@ -1,7 +1,7 @@
 package io.picsou.runner;
 
-import io.picsou.connect.config.internal.CopyConnector;
-import io.picsou.connect.config.internal.LinkTask;
+import io.picsou.common.connect.CopyConnector;
+import io.picsou.common.connect.LinkTask;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

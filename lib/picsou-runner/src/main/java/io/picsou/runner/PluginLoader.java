@@ -1,7 +1,7 @@
 package io.picsou.runner;
 
-import io.picsou.connect.config.OwnClass;
-import io.picsou.connect.config.internal.RsmReplicas;
+import io.picsou.common.connect.OwnClass;
+import io.picsou.common.connect.RsmReplicas;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.picsou.runner;
 
-import io.picsou.connect.config.SourceHealth;
+import io.picsou.common.connect.SourceHealth;
 import io.picsou.runner.ReplayIndex.Position;
 import java.io.FileNotFoundException;
 import java.io.IOException;

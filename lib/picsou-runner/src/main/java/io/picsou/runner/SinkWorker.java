@@ -1,7 +1,7 @@
 package io.picsou.runner;
 
-import io.picsou.connect.config.internal.LinkTask;
-import io.picsou.connect.config.internal.Placement;
+import io.picsou.common.connect.LinkTask;
+import io.picsou.common.connect.Placement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;

@@ -1,9 +1,9 @@
 package io.picsou.runner;
 
-import io.picsou.connect.config.RecordSettings;
-import io.picsou.connect.config.SourceHealth;
-import io.picsou.connect.config.internal.Placement;
-import io.picsou.connect.config.internal.RsmReplicas;
+import io.picsou.common.connect.Placement;
+import io.picsou.common.connect.RecordSettings;
+import io.picsou.common.connect.RsmReplicas;
+import io.picsou.common.connect.SourceHealth;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;

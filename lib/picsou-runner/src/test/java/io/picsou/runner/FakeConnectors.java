@@ -1,6 +1,6 @@
 package io.picsou.runner;
 
-import io.picsou.connect.config.SourceHealth;
+import io.picsou.common.connect.SourceHealth;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

@@ -3,9 +3,9 @@ package io.picsou.runner;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
+import io.picsou.common.local.LocalPorts;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
-import io.picsou.local.LocalPorts;
 import io.picsou.rsm.file.FileLogAppender;
 import io.picsou.rsm.file.LogFiles;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.picsou.transport;
 
 import io.picsou.core.pace.BatchLimit;
-import io.picsou.transport.internal.loop.LingerTime;
+import io.picsou.transport.loop.LingerTime;
 import java.time.Duration;
 
 /**

@@ -1,9 +1,9 @@
 package io.picsou.transport;
 
+import io.picsou.common.settings.HostPorts;
 import io.picsou.core.proof.SigningCluster;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.strategy.Strategy;
-import io.picsou.transport.settings.HostPorts;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package io.picsou.transport;
 
-import io.picsou.transport.internal.tls.StoreSettings;
+import io.picsou.common.tls.StoreSettings;
 import java.nio.file.Path;
 
 /**

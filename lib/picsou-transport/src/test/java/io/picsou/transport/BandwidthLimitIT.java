@@ -3,12 +3,12 @@ package io.picsou.transport;
 import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.common.settings.HostPort;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.testkit.TcpProxy;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.endpoint.SenderEndpoint;
-import io.picsou.transport.settings.HostPort;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.Tag;

@@ -4,14 +4,14 @@ import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.picsou.common.metrics.MetricGroup;
+import io.picsou.common.settings.HostPort;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.testkit.TcpProxy;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.endpoint.SenderEndpoint;
-import io.picsou.transport.metrics.MetricGroup;
-import io.picsou.transport.settings.HostPort;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,13 +3,13 @@ package io.picsou.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.common.settings.HostPorts;
 import io.picsou.core.cluster.Replica;
 import io.picsou.core.cluster.Thresholds;
 import io.picsou.core.proof.SigningCluster;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Side;
 import io.picsou.transport.endpoint.LinkConfig;
-import io.picsou.transport.settings.HostPorts;
 import java.security.KeyPairGenerator;
 import java.security.NoSuchAlgorithmException;
 import java.time.Duration;

@@ -4,8 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.core.protocol.Side;
+import io.picsou.transport.config.LinkKeys;
 import io.picsou.transport.endpoint.LinkConfig;
-import io.picsou.transport.internal.config.LinkKeys;
 import java.util.HashMap;
 import java.util.Map;
 import net.jqwik.api.ForAll;

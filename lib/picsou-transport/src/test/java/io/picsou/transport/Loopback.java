@@ -2,13 +2,13 @@ package io.picsou.transport;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.common.local.LocalPorts;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;
 import io.picsou.core.cluster.Thresholds;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
-import io.picsou.local.LocalPorts;
 import io.picsou.transport.endpoint.SenderEndpoint;
 import java.nio.ByteBuffer;
 import java.time.Duration;

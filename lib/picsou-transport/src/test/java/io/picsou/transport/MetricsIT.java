@@ -3,8 +3,8 @@ package io.picsou.transport;
 import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.transport.internal.metrics.MetricDescription;
-import io.picsou.transport.metrics.MetricGroup;
+import io.picsou.common.metrics.MetricDescription;
+import io.picsou.common.metrics.MetricGroup;
 import java.lang.management.ManagementFactory;
 import java.util.List;
 import java.util.Map;

@@ -3,12 +3,12 @@ package io.picsou.transport;
 import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.common.local.LocalPorts;
+import io.picsou.common.settings.HostPorts;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;
 import io.picsou.core.cluster.Thresholds;
-import io.picsou.local.LocalPorts;
-import io.picsou.transport.settings.HostPorts;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.time.Duration;

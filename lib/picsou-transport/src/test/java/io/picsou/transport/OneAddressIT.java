@@ -3,14 +3,14 @@ package io.picsou.transport;
 import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.common.local.LocalPorts;
+import io.picsou.common.settings.HostPorts;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;
-import io.picsou.local.LocalPorts;
 import io.picsou.testkit.TcpProxy;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.endpoint.SenderEndpoint;
-import io.picsou.transport.settings.HostPorts;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -10,10 +10,10 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Epochs;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
-import io.picsou.transport.internal.codec.AckEncoder;
-import io.picsou.transport.internal.codec.BatchCodec;
-import io.picsou.transport.internal.grpc.GrpcFactory;
-import io.picsou.transport.internal.handshake.EndpointIdentity;
+import io.picsou.transport.codec.AckEncoder;
+import io.picsou.transport.codec.BatchCodec;
+import io.picsou.transport.grpc.GrpcFactory;
+import io.picsou.transport.handshake.EndpointIdentity;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

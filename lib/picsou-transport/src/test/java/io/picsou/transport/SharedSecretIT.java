@@ -4,15 +4,15 @@ import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.pkitesting.CertificateBuilder;
+import io.picsou.common.settings.HostPorts;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;
 import io.picsou.core.cluster.Thresholds;
+import io.picsou.transport.config.LinkKeys;
+import io.picsou.transport.config.TlsSettings;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.endpoint.SenderEndpoint;
-import io.picsou.transport.internal.config.LinkKeys;
-import io.picsou.transport.internal.config.TlsSettings;
-import io.picsou.transport.settings.HostPorts;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;

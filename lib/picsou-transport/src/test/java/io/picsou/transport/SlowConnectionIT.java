@@ -3,13 +3,13 @@ package io.picsou.transport;
 import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.common.settings.HostPort;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.ReceiverProtocol;
 import io.picsou.testkit.TcpProxy;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.endpoint.SenderEndpoint;
-import io.picsou.transport.settings.HostPort;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.Queue;

@@ -1,8 +1,8 @@
 package io.picsou.connect.sink;
 
-import io.picsou.connect.config.ConnectorSettings;
-import io.picsou.connect.config.PluginVersion;
-import io.picsou.transport.internal.isolation.GrpcProviders;
+import io.picsou.common.connect.ConnectorSettings;
+import io.picsou.common.connect.PluginVersion;
+import io.picsou.common.isolation.GrpcProviders;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

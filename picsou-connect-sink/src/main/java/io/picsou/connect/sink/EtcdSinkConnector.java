@@ -1,12 +1,12 @@
 package io.picsou.connect.sink;
 
-import io.picsou.connect.config.ConnectorSettings;
-import io.picsou.connect.config.RecordSettings;
-import io.picsou.connect.config.RsmSettings;
-import io.picsou.connect.config.SettingsGroup;
-import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.internal.drain.DrainResponder;
-import io.picsou.transport.internal.settings.Setting;
+import io.picsou.common.connect.ConnectorSettings;
+import io.picsou.common.connect.RecordSettings;
+import io.picsou.common.connect.RsmSettings;
+import io.picsou.common.connect.SettingsGroup;
+import io.picsou.common.settings.Setting;
+import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.etcd.replication.drain.DrainResponder;
 import org.apache.kafka.common.config.ConfigDef;
 
 /**

@@ -1,6 +1,6 @@
 package io.picsou.connect.sink;
 
-import io.picsou.connect.sink.internal.partition.PerPartitionSinkTask;
+import io.picsou.connect.sink.partition.PerPartitionSinkTask;
 import org.apache.kafka.connect.sink.SinkTask;
 
 /**

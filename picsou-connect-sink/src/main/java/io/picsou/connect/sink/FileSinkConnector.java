@@ -1,11 +1,11 @@
 package io.picsou.connect.sink;
 
-import io.picsou.connect.config.ConnectorSettings;
-import io.picsou.connect.config.RecordSettings;
-import io.picsou.connect.config.RsmSettings;
-import io.picsou.connect.config.SettingsGroup;
-import io.picsou.connect.config.internal.CopyConnector;
-import io.picsou.connect.config.internal.RsmReplicas;
+import io.picsou.common.connect.ConnectorSettings;
+import io.picsou.common.connect.CopyConnector;
+import io.picsou.common.connect.RecordSettings;
+import io.picsou.common.connect.RsmReplicas;
+import io.picsou.common.connect.RsmSettings;
+import io.picsou.common.connect.SettingsGroup;
 import io.picsou.rsm.file.FileConfig;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;

@@ -1,8 +1,8 @@
 package io.picsou.connect.sink;
 
-import io.picsou.connect.config.internal.Placement;
-import io.picsou.connect.sink.internal.apply.MisplacedCopy;
-import io.picsou.connect.sink.internal.apply.RepairGuard;
+import io.picsou.common.connect.Placement;
+import io.picsou.connect.sink.apply.MisplacedCopy;
+import io.picsou.connect.sink.apply.RepairGuard;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.file.FileConfig;

@@ -2,15 +2,15 @@ package io.picsou.connect.sink;
 
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 
-import io.picsou.connect.config.ConnectorSettings;
-import io.picsou.connect.config.RecordSettings;
-import io.picsou.connect.config.SettingsGroup;
+import io.picsou.common.connect.ConnectorSettings;
+import io.picsou.common.connect.RecordSettings;
+import io.picsou.common.connect.SettingsGroup;
+import io.picsou.common.settings.Setting;
+import io.picsou.core.protocol.AckQuorum;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Side;
-import io.picsou.core.protocol.internal.AckQuorum;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.transport.endpoint.LinkConfig;
-import io.picsou.transport.internal.settings.Setting;
 import java.time.Duration;
 import java.util.Locale;
 import org.apache.kafka.common.config.AbstractConfig;

@@ -1,8 +1,8 @@
 package io.picsou.connect.sink;
 
-import io.picsou.connect.config.ReplicaTasks;
-import io.picsou.connect.sink.internal.link.Sender;
-import io.picsou.connect.sink.internal.partition.PerPartitionSinkTask;
+import io.picsou.common.connect.ReplicaTasks;
+import io.picsou.connect.sink.link.Sender;
+import io.picsou.connect.sink.partition.PerPartitionSinkTask;
 import io.picsou.core.cluster.Cluster;
 import java.util.Map;
 import org.apache.kafka.connect.errors.ConnectException;

@@ -1,10 +1,10 @@
 package io.picsou.connect.sink;
 
-import io.picsou.connect.config.ConnectorSettings;
-import io.picsou.connect.config.OwnClass;
-import io.picsou.connect.config.RecordSettings;
-import io.picsou.connect.config.RsmSettings;
-import io.picsou.connect.config.internal.RsmReplicas;
+import io.picsou.common.connect.ConnectorSettings;
+import io.picsou.common.connect.OwnClass;
+import io.picsou.common.connect.RecordSettings;
+import io.picsou.common.connect.RsmReplicas;
+import io.picsou.common.connect.RsmSettings;
 import io.picsou.rsm.EntryApplierFactory;
 import org.apache.kafka.common.config.AbstractConfig;
 

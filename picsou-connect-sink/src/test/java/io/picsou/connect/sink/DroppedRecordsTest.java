@@ -3,7 +3,7 @@ package io.picsou.connect.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.connect.sink.internal.topic.DroppedRecordDetector;
+import io.picsou.connect.sink.topic.DroppedRecordDetector;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;

@@ -2,7 +2,7 @@ package io.picsou.connect.sink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.rsm.etcd.EtcdConfig;
+import io.picsou.etcd.client.EtcdConfig;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;

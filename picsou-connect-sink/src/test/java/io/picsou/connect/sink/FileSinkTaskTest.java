@@ -3,7 +3,7 @@ package io.picsou.connect.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.connect.config.RecordSettings;
+import io.picsou.common.connect.RecordSettings;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.file.FileLogAppender;

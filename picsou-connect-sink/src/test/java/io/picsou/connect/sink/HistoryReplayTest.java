@@ -3,8 +3,8 @@ package io.picsou.connect.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.LONG;
 
-import io.picsou.connect.sink.internal.link.HistoryReplay;
-import io.picsou.connect.sink.internal.topic.PartitionConsumer;
+import io.picsou.connect.sink.link.HistoryReplay;
+import io.picsou.connect.sink.topic.PartitionConsumer;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

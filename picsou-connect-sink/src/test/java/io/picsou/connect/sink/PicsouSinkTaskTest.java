@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.core.entry.EntryHeaders;
-import io.picsou.core.protocol.internal.AckQuorum;
+import io.picsou.core.protocol.AckQuorum;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -2,11 +2,11 @@ package io.picsou.connect.sink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.connect.sink.internal.metrics.ConsumerLag;
-import io.picsou.connect.sink.internal.topic.Gap;
-import io.picsou.connect.sink.internal.topic.PartitionConsumer;
-import io.picsou.connect.sink.internal.topic.PartitionCursor;
-import io.picsou.connect.sink.internal.topic.RecordFilter;
+import io.picsou.connect.sink.metrics.ConsumerLag;
+import io.picsou.connect.sink.topic.Gap;
+import io.picsou.connect.sink.topic.PartitionConsumer;
+import io.picsou.connect.sink.topic.PartitionCursor;
+import io.picsou.connect.sink.topic.RecordFilter;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import java.nio.ByteBuffer;

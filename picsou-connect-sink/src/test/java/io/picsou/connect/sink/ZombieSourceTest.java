@@ -3,8 +3,8 @@ package io.picsou.connect.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.connect.config.RecordSettings;
-import io.picsou.connect.sink.internal.link.HistoryReplay;
+import io.picsou.common.connect.RecordSettings;
+import io.picsou.connect.sink.link.HistoryReplay;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;

@@ -1,11 +1,11 @@
 package io.picsou.connect.source;
 
-import io.picsou.connect.config.ConnectorSettings;
-import io.picsou.connect.config.PluginVersion;
-import io.picsou.connect.config.ReplicaTasks;
-import io.picsou.connect.config.internal.RsmReplicas;
-import io.picsou.connect.source.internal.records.OffsetValidator;
-import io.picsou.transport.internal.isolation.GrpcProviders;
+import io.picsou.common.connect.ConnectorSettings;
+import io.picsou.common.connect.PluginVersion;
+import io.picsou.common.connect.ReplicaTasks;
+import io.picsou.common.connect.RsmReplicas;
+import io.picsou.common.isolation.GrpcProviders;
+import io.picsou.connect.source.records.OffsetValidator;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;

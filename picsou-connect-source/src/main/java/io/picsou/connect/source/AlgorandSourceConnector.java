@@ -1,12 +1,12 @@
 package io.picsou.connect.source;
 
-import io.picsou.connect.config.ConnectorSettings;
-import io.picsou.connect.config.RecordSettings;
-import io.picsou.connect.config.RsmSettings;
-import io.picsou.connect.config.SettingsGroup;
-import io.picsou.connect.source.internal.records.OffsetFormat;
-import io.picsou.rsm.algorand.AlgorandConfig;
-import io.picsou.rsm.algorand.AlgorandLog;
+import io.picsou.common.connect.ConnectorSettings;
+import io.picsou.common.connect.RecordSettings;
+import io.picsou.common.connect.RsmSettings;
+import io.picsou.common.connect.SettingsGroup;
+import io.picsou.connect.source.algorand.AlgorandConfig;
+import io.picsou.connect.source.algorand.AlgorandLog;
+import io.picsou.connect.source.records.OffsetFormat;
 import org.apache.kafka.common.config.ConfigDef;
 
 /** Reads the blocks of an Algorand network from one node. Each round becomes one entry. */

@@ -1,6 +1,6 @@
 package io.picsou.connect.source;
 
-import io.picsou.rsm.algorand.AlgorandLog;
+import io.picsou.connect.source.algorand.AlgorandLog;
 
 /**
  * Reads one Algorand node. Offsets contain the genesis hash and the last block's hash, so that a

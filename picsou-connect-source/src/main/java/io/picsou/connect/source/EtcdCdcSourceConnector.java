@@ -1,8 +1,8 @@
 package io.picsou.connect.source;
 
-import io.picsou.connect.source.internal.capture.CaptureConfig;
-import io.picsou.connect.source.internal.capture.CaptureOffset;
-import io.picsou.connect.source.internal.capture.PrefixList;
+import io.picsou.connect.source.capture.CaptureConfig;
+import io.picsou.connect.source.capture.CaptureOffset;
+import io.picsou.connect.source.capture.PrefixList;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.connect.errors.ConnectException;

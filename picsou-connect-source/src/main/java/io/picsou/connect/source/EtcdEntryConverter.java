@@ -3,15 +3,15 @@ package io.picsou.connect.source;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.protobuf.ByteString;
-import io.picsou.connect.config.PluginVersion;
-import io.picsou.connect.source.internal.capture.DataFormat;
+import io.picsou.common.connect.PluginVersion;
+import io.picsou.connect.source.capture.DataFormat;
 import io.picsou.core.entry.CorruptEntryException;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Header;
+import io.picsou.etcd.replication.entries.DecodedEntry;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
-import io.picsou.rsm.etcd.internal.entries.DecodedEntry;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;

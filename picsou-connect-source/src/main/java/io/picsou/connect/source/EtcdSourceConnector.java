@@ -1,15 +1,15 @@
 package io.picsou.connect.source;
 
-import io.picsou.connect.config.ConnectorSettings;
-import io.picsou.connect.config.RecordSettings;
-import io.picsou.connect.config.ReplicaTasks;
-import io.picsou.connect.config.RsmSettings;
-import io.picsou.connect.config.SettingsGroup;
-import io.picsou.connect.config.internal.OffsetLinkSetting;
-import io.picsou.connect.source.internal.records.OffsetFormat;
-import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.internal.read.EtcdOffset;
-import io.picsou.transport.settings.SettingList;
+import io.picsou.common.connect.ConnectorSettings;
+import io.picsou.common.connect.OffsetLinkSetting;
+import io.picsou.common.connect.RecordSettings;
+import io.picsou.common.connect.ReplicaTasks;
+import io.picsou.common.connect.RsmSettings;
+import io.picsou.common.connect.SettingsGroup;
+import io.picsou.common.settings.SettingList;
+import io.picsou.connect.source.records.OffsetFormat;
+import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.etcd.replication.read.EtcdOffset;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;

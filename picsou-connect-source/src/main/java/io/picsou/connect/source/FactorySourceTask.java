@@ -1,8 +1,8 @@
 package io.picsou.connect.source;
 
-import io.picsou.connect.config.ConnectorSettings;
-import io.picsou.connect.config.TaskErrors;
-import io.picsou.connect.source.internal.records.OffsetFormat;
+import io.picsou.common.connect.ConnectorSettings;
+import io.picsou.common.connect.TaskErrors;
+import io.picsou.connect.source.records.OffsetFormat;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.LogPosition;

@@ -1,15 +1,15 @@
 package io.picsou.connect.source;
 
-import io.picsou.connect.config.ConnectorSettings;
-import io.picsou.connect.config.RecordSettings;
-import io.picsou.connect.config.RsmSettings;
-import io.picsou.connect.config.SettingsGroup;
-import io.picsou.connect.config.internal.RsmReplicas;
-import io.picsou.connect.source.internal.records.OffsetFormat;
+import io.picsou.common.connect.ConnectorSettings;
+import io.picsou.common.connect.RecordSettings;
+import io.picsou.common.connect.RsmReplicas;
+import io.picsou.common.connect.RsmSettings;
+import io.picsou.common.connect.SettingsGroup;
+import io.picsou.connect.source.records.OffsetFormat;
+import io.picsou.log.rotation.ListingRecord;
+import io.picsou.log.rotation.RotationFields;
+import io.picsou.log.rotation.RotationSettings;
 import io.picsou.rsm.file.FileConfig;
-import io.picsou.rsm.internal.rotation.ListingRecord;
-import io.picsou.rsm.internal.rotation.RotationFields;
-import io.picsou.rsm.internal.rotation.RotationSettings;
 import java.util.Set;
 import org.apache.kafka.common.config.AbstractConfig;
 

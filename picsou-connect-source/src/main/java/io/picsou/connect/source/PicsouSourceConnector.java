@@ -1,12 +1,12 @@
 package io.picsou.connect.source;
 
-import io.picsou.connect.config.ConnectorSettings;
-import io.picsou.connect.config.RecordSettings;
-import io.picsou.connect.config.ReplicaTasks;
-import io.picsou.connect.config.SettingsGroup;
-import io.picsou.connect.config.internal.OffsetLinkSetting;
-import io.picsou.connect.config.internal.PathReport;
-import io.picsou.connect.source.internal.records.OffsetFormat;
+import io.picsou.common.connect.ConnectorSettings;
+import io.picsou.common.connect.OffsetLinkSetting;
+import io.picsou.common.connect.PathReport;
+import io.picsou.common.connect.RecordSettings;
+import io.picsou.common.connect.ReplicaTasks;
+import io.picsou.common.connect.SettingsGroup;
+import io.picsou.connect.source.records.OffsetFormat;
 import io.picsou.core.protocol.Side;
 import io.picsou.transport.endpoint.LinkConfig;
 import java.util.Map;

@@ -1,12 +1,12 @@
 package io.picsou.connect.source;
 
-import io.picsou.connect.config.ConnectorSettings;
-import io.picsou.connect.config.RecordSettings;
-import io.picsou.connect.config.RsmSettings;
-import io.picsou.connect.config.SettingsGroup;
-import io.picsou.connect.source.internal.records.OffsetFormat;
-import io.picsou.rsm.resilientdb.ResilientDbConfig;
-import io.picsou.rsm.resilientdb.ResilientDbLog;
+import io.picsou.common.connect.ConnectorSettings;
+import io.picsou.common.connect.RecordSettings;
+import io.picsou.common.connect.RsmSettings;
+import io.picsou.common.connect.SettingsGroup;
+import io.picsou.connect.source.records.OffsetFormat;
+import io.picsou.connect.source.resilientdb.ResilientDbConfig;
+import io.picsou.connect.source.resilientdb.ResilientDbLog;
 import org.apache.kafka.common.config.ConfigDef;
 
 /** Reads the transaction batches of a ResilientDB cluster from one of its replicas. */

@@ -1,6 +1,6 @@
 package io.picsou.connect.source;
 
-import io.picsou.rsm.resilientdb.ResilientDbLog;
+import io.picsou.connect.source.resilientdb.ResilientDbLog;
 
 /**
  * Reads one ResilientDB replica. Offsets contain the hash of the last batch, so that a cluster that

@@ -1,11 +1,11 @@
 package io.picsou.connect.source;
 
-import io.picsou.connect.config.ConnectorSettings;
-import io.picsou.connect.config.OwnClass;
-import io.picsou.connect.config.RecordSettings;
-import io.picsou.connect.config.RsmSettings;
-import io.picsou.connect.config.internal.RsmReplicas;
-import io.picsou.connect.source.internal.records.OffsetFormat;
+import io.picsou.common.connect.ConnectorSettings;
+import io.picsou.common.connect.OwnClass;
+import io.picsou.common.connect.RecordSettings;
+import io.picsou.common.connect.RsmReplicas;
+import io.picsou.common.connect.RsmSettings;
+import io.picsou.connect.source.records.OffsetFormat;
 import io.picsou.rsm.LogReaderFactory;
 
 /**

@@ -1,8 +1,8 @@
 package io.picsou.connect.source;
 
-import static io.picsou.rsm.etcd.EtcdClient.bytes;
-import static io.picsou.rsm.etcd.EtcdClient.deleteOp;
-import static io.picsou.rsm.etcd.EtcdClient.putOp;
+import static io.picsou.etcd.client.EtcdClient.bytes;
+import static io.picsou.etcd.client.EtcdClient.deleteOp;
+import static io.picsou.etcd.client.EtcdClient.putOp;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -10,12 +10,12 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.PutRequest;
-import io.picsou.connect.source.internal.capture.CaptureConfig;
-import io.picsou.connect.source.internal.capture.PrefixList;
-import io.picsou.connect.source.internal.capture.StartPlan;
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
-import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.connect.source.capture.CaptureConfig;
+import io.picsou.connect.source.capture.PrefixList;
+import io.picsou.connect.source.capture.StartPlan;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
+import io.picsou.etcd.client.Etcdctl;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;

@@ -3,9 +3,9 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.connect.config.internal.Placement;
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.common.connect.Placement;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

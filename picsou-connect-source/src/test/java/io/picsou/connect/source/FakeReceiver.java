@@ -1,6 +1,6 @@
 package io.picsou.connect.source;
 
-import io.picsou.connect.source.internal.link.Receiver;
+import io.picsou.connect.source.link.Receiver;
 import io.picsou.core.entry.Frame;
 import java.time.Duration;
 import java.util.ArrayDeque;

@@ -3,8 +3,8 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.connect.config.internal.Placement;
-import io.picsou.connect.source.internal.records.OffsetFormat;
+import io.picsou.common.connect.Placement;
+import io.picsou.connect.source.records.OffsetFormat;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.RsmException;

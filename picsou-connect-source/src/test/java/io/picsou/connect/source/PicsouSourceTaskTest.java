@@ -3,7 +3,7 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.connect.config.internal.Placement;
+import io.picsou.common.connect.Placement;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.entry.Frame;

@@ -3,9 +3,9 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.connect.source.internal.checks.SendChecks;
-import io.picsou.connect.source.internal.records.OffsetFormat;
-import io.picsou.connect.source.internal.records.RecordEncoder;
+import io.picsou.connect.source.checks.SendChecks;
+import io.picsou.connect.source.records.OffsetFormat;
+import io.picsou.connect.source.records.RecordEncoder;
 import io.picsou.core.entry.Entry;
 import java.util.Arrays;
 import java.util.HashMap;

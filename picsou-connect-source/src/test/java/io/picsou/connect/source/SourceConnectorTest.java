@@ -3,8 +3,8 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.connect.config.ReplicaTasks;
-import io.picsou.connect.source.internal.records.OffsetFormat;
+import io.picsou.common.connect.ReplicaTasks;
+import io.picsou.connect.source.records.OffsetFormat;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.picsou.connect.source;
 
-import io.picsou.connect.source.internal.records.OffsetFormat;
+import io.picsou.connect.source.records.OffsetFormat;
 import java.util.HashMap;
 import java.util.Map;
 import org.apache.kafka.connect.source.SourceTaskContext;

@@ -9,9 +9,8 @@ import io.picsou.cli.log.LogCommand;
 import io.picsou.cli.mirror.MirrorCommand;
 import io.picsou.cli.process.ErrorReport;
 import io.picsou.cli.shim.ShimCommand;
-import io.picsou.cli.sim.SimCommand;
 import io.picsou.cli.status.StatusCommand;
-import io.picsou.connect.config.PluginVersion;
+import io.picsou.common.connect.PluginVersion;
 import java.io.PrintWriter;
 import java.util.ServiceLoader;
 import picocli.CommandLine;
@@ -35,8 +34,6 @@ import picocli.CommandLine.ScopeType;
       RunCommand.class,
       StatusCommand.class,
       LogCommand.class,
-      DemoCommand.class,
-      SimCommand.class,
       ShimCommand.class
     },
     exitCodeListHeading = "%nExit codes:%n",
@@ -84,7 +81,7 @@ public final class Picsou {
     Picsou picsou = new Picsou();
     CommandLine all = new CommandLine(picsou);
     for (MoreCommands module : ServiceLoader.load(MoreCommands.class)) {
-      module.commands().forEach(all::addSubcommand);
+      module.addTo(all);
     }
     return all.setExecutionStrategy(
             parsed -> {

@@ -4,7 +4,7 @@ import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.picsou.local.LocalPorts;
+import io.picsou.common.local.LocalPorts;
 import io.picsou.runner.ConnectorFile;
 import io.picsou.runner.Pipeline;
 import io.picsou.runner.PipelineOptions;

@@ -4,7 +4,7 @@ import static io.picsou.cli.FileLink.DAMAGED;
 import static io.picsou.cli.FileLink.ENTRIES;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.local.LocalPorts;
+import io.picsou.common.local.LocalPorts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

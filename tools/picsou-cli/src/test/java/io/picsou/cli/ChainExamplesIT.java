@@ -2,15 +2,15 @@ package io.picsou.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.common.local.LocalPorts;
+import io.picsou.connect.source.algorand.FakeAlgod;
+import io.picsou.connect.source.algorand.MadeChain;
+import io.picsou.connect.source.algorand.OtherVotes;
+import io.picsou.connect.source.resilientdb.FakeReplica;
+import io.picsou.connect.source.resilientdb.MadeBatches;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
-import io.picsou.local.LocalPorts;
-import io.picsou.rsm.algorand.FakeAlgod;
-import io.picsou.rsm.algorand.MadeChain;
-import io.picsou.rsm.algorand.OtherVotes;
 import io.picsou.rsm.file.FileLogReader;
-import io.picsou.rsm.resilientdb.FakeReplica;
-import io.picsou.rsm.resilientdb.MadeBatches;
 import io.picsou.testkit.TcpProxy;
 import java.io.IOException;
 import java.io.PrintWriter;

@@ -7,11 +7,11 @@ import java.io.StringWriter;
 import java.util.Arrays;
 
 /** Runs the command in this JVM. */
-final class CommandRun {
+public final class CommandRun {
   private CommandRun() {}
 
   /** Checks the exit code, and returns standard output and standard error together. */
-  static String picsou(int exitCode, Object... arguments) {
+  public static String picsou(int exitCode, Object... arguments) {
     String[] words = Arrays.stream(arguments).map(Object::toString).toArray(String[]::new);
     StringWriter output = new StringWriter();
     PrintWriter writer = new PrintWriter(output, true);

@@ -2,7 +2,7 @@ package io.picsou.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.local.LocalPorts;
+import io.picsou.common.local.LocalPorts;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -3,11 +3,11 @@ package io.picsou.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
-import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.Etcdctl;
-import io.picsou.rsm.etcd.LogCopy;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
+import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.etcd.client.Etcdctl;
+import io.picsou.etcd.replication.LogCopy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -1,8 +1,8 @@
 package io.picsou.cli;
 
+import io.picsou.common.local.LocalPorts;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
-import io.picsou.local.LocalPorts;
 import io.picsou.rsm.file.FileLogAppender;
 import java.io.IOException;
 import java.io.RandomAccessFile;

@@ -3,10 +3,10 @@ package io.picsou.cli;
 import static io.picsou.cli.CommandRun.picsou;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
-import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.Etcdctl;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
+import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.etcd.client.Etcdctl;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

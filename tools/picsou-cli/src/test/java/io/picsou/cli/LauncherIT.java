@@ -2,7 +2,7 @@ package io.picsou.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.connect.config.PluginVersion;
+import io.picsou.common.connect.PluginVersion;
 import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;

@@ -2,8 +2,8 @@ package io.picsou.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -3,8 +3,8 @@ package io.picsou.cli;
 import static io.picsou.cli.CommandRun.picsou;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

@@ -38,7 +38,7 @@ class SimulationTest {
   }
 
   /**
-   * {@code make soak} chooses another range in each run. Add seeds that fail here to
+   * {@code make test SUITE=soak} chooses another range in each run. Add seeds that fail here to
    * failed-seeds.txt. {@code -Dpicsou.histories} sets the number of seeds, and {@code
    * -Dpicsou.first} the first one.
    */

@@ -1,9 +1,9 @@
 package io.picsou.core.vouch;
 
 import io.picsou.core.cluster.Cluster;
+import io.picsou.core.protocol.Dispute;
+import io.picsou.core.protocol.DisputeKind;
 import io.picsou.core.protocol.Message;
-import io.picsou.core.protocol.internal.Dispute;
-import io.picsou.core.protocol.internal.DisputeKind;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -2,10 +2,10 @@ package io.picsou.core.vouch;
 
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
+import io.picsou.core.protocol.Dispute;
+import io.picsou.core.protocol.DisputeKind;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
-import io.picsou.core.protocol.internal.Dispute;
-import io.picsou.core.protocol.internal.DisputeKind;
 import java.util.BitSet;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Thresholds;
 import io.picsou.core.picsou.Fixtures;
+import io.picsou.core.protocol.Dispute;
+import io.picsou.core.protocol.DisputeKind;
 import io.picsou.core.protocol.Peer;
-import io.picsou.core.protocol.internal.Dispute;
-import io.picsou.core.protocol.internal.DisputeKind;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

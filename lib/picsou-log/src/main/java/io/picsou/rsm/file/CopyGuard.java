@@ -2,9 +2,9 @@ package io.picsou.rsm.file;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.log.CopyOfLog;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.internal.CopyOfLog;
 import java.io.IOException;
 import java.nio.file.Path;
 import org.slf4j.Logger;

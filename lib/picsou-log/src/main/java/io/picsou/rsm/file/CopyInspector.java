@@ -2,10 +2,10 @@ package io.picsou.rsm.file;
 
 import static java.nio.file.StandardOpenOption.READ;
 
+import io.picsou.log.CopyState;
+import io.picsou.log.FileBytes;
+import io.picsou.log.FileOffset;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.internal.CopyState;
-import io.picsou.rsm.internal.FileBytes;
-import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

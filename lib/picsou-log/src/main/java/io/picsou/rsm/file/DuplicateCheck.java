@@ -2,9 +2,9 @@ package io.picsou.rsm.file;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogTail;
+import io.picsou.log.FileChecksum;
+import io.picsou.log.FileOffset;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.internal.FileChecksum;
-import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

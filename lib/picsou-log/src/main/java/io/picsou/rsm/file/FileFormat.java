@@ -3,7 +3,7 @@ package io.picsou.rsm.file;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.proof.ProofVerifier;
-import io.picsou.rsm.internal.FileChecksum;
+import io.picsou.log.FileChecksum;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;

@@ -6,8 +6,8 @@ import static java.nio.file.StandardOpenOption.WRITE;
 
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
+import io.picsou.log.FileBytes;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.internal.FileBytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,8 +1,8 @@
 package io.picsou.rsm.file;
 
 import io.picsou.core.entry.Frame;
+import io.picsou.log.FileOffset;
 import io.picsou.rsm.CommittedLogReader;
-import io.picsou.rsm.internal.FileOffset;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

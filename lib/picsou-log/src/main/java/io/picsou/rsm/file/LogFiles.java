@@ -4,8 +4,8 @@ import static java.nio.file.StandardOpenOption.READ;
 
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
+import io.picsou.log.CopyState;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.internal.CopyState;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -2,10 +2,10 @@ package io.picsou.rsm.file;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.log.FileOffset;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.file.FileLogReader.IfMissing;
 import io.picsou.rsm.file.ReaderOptions.Mode;
-import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

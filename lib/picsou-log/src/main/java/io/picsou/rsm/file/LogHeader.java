@@ -1,7 +1,7 @@
 package io.picsou.rsm.file;
 
+import io.picsou.log.FileBytes;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.internal.FileBytes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,8 +1,8 @@
 package io.picsou.rsm.file;
 
 import io.picsou.core.entry.Frame;
+import io.picsou.log.FileBytes;
 import io.picsou.rsm.SetBackException;
-import io.picsou.rsm.internal.FileBytes;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.picsou.rsm.file;
 
 import io.picsou.core.entry.Frame;
-import io.picsou.rsm.internal.FileOffset;
+import io.picsou.log.FileOffset;
 import java.io.Closeable;
 import java.io.IOException;
 

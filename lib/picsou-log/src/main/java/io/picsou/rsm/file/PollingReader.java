@@ -1,8 +1,8 @@
 package io.picsou.rsm.file;
 
 import io.picsou.core.entry.Frame;
+import io.picsou.log.ResumableFileReader;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.internal.ResumableFileReader;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.channels.ClosedByInterruptException;

@@ -3,9 +3,9 @@ package io.picsou.rsm.file;
 import static java.nio.file.StandardOpenOption.READ;
 
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.log.FileChecksum;
+import io.picsou.log.FileOffset;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.internal.FileChecksum;
-import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;

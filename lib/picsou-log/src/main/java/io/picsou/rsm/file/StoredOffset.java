@@ -2,7 +2,7 @@ package io.picsou.rsm.file;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
-import io.picsou.rsm.internal.FileOffset;
+import io.picsou.log.FileOffset;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

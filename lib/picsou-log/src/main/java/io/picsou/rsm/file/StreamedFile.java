@@ -1,9 +1,9 @@
 package io.picsou.rsm.file;
 
 import io.picsou.core.entry.Frame;
-import io.picsou.rsm.internal.FileBytes;
-import io.picsou.rsm.internal.FileChecksum;
-import io.picsou.rsm.internal.FileOffset;
+import io.picsou.log.FileBytes;
+import io.picsou.log.FileChecksum;
+import io.picsou.log.FileOffset;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

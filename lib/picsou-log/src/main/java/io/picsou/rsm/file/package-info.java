@@ -14,6 +14,6 @@
  * FingerprintReader} computes the log's {@code LogFingerprint}.
  *
  * <p>{@code RotationFollower} reads the lines of a rotated text log, through a {@code FollowedFile}
- * or a {@code StreamedFile}. The package {@code io.picsou.rsm.internal.rotation} finds its files.
+ * or a {@code StreamedFile}. The package {@code io.picsou.log.rotation} finds its files.
  */
 package io.picsou.rsm.file;

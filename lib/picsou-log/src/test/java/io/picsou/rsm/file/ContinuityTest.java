@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.entry.Frame;
-import io.picsou.rsm.internal.FileOffset;
-import io.picsou.rsm.internal.rotation.RotationSettings;
+import io.picsou.log.FileOffset;
+import io.picsou.log.rotation.RotationSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
-import io.picsou.rsm.internal.FileChecksum;
+import io.picsou.log.FileChecksum;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

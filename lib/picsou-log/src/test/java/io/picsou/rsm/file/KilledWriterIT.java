@@ -3,10 +3,10 @@ package io.picsou.rsm.file;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
+import io.picsou.common.local.BoundProcess;
 import io.picsou.core.entry.Frame;
-import io.picsou.local.BoundProcess;
+import io.picsou.log.generator.GeneratorReader;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.generator.GeneratorReader;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -7,8 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
+import io.picsou.log.FileOffset;
 import io.picsou.rsm.SetBackException;
-import io.picsou.rsm.internal.FileOffset;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;

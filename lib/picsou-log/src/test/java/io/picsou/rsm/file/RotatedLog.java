@@ -3,7 +3,7 @@ package io.picsou.rsm.file;
 import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.APPEND;
 
-import io.picsou.rsm.internal.rotation.RotationSettings;
+import io.picsou.log.rotation.RotationSettings;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -445,9 +445,9 @@ final class RotatedLog {
   /** Deletes the oldest file, unless the rotator no longer finds it. */
   void deleteOldest() throws IOException {
     Path oldest = rotated.remove(0);
-if (oldest.toString().endsWith(".tmp")) {
-Files.deleteIfExists(Path.of(oldest.toString().replace("812345678901.tmp", ".gz")));
-}
+    if (oldest.toString().endsWith(".tmp")) {
+      Files.deleteIfExists(Path.of(oldest.toString().replace("812345678901.tmp", ".gz")));
+    }
     if (!decompressed.contains(oldest) && !lost.contains(oldest)) {
       delete(oldest);
     }

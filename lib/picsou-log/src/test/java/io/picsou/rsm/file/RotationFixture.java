@@ -7,9 +7,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
+import io.picsou.log.FileOffset;
+import io.picsou.log.rotation.RotationSettings;
 import io.picsou.rsm.file.RotatedLog.Rotator;
-import io.picsou.rsm.internal.FileOffset;
-import io.picsou.rsm.internal.rotation.RotationSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

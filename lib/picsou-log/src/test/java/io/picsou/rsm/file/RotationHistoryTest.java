@@ -6,10 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
+import io.picsou.log.CopyOfLog;
+import io.picsou.log.FileOffset;
+import io.picsou.log.rotation.RotationSettings;
 import io.picsou.rsm.file.RotatedLog.Rotator;
-import io.picsou.rsm.internal.CopyOfLog;
-import io.picsou.rsm.internal.FileOffset;
-import io.picsou.rsm.internal.rotation.RotationSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

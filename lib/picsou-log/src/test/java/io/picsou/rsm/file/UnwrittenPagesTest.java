@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
-import io.picsou.rsm.internal.FileBytes;
-import io.picsou.rsm.internal.FileOffset;
+import io.picsou.log.FileBytes;
+import io.picsou.log.FileOffset;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,12 +1,12 @@
 package io.picsou.transport.endpoint;
 
+import io.picsou.common.metrics.MetricGroup;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
-import io.picsou.transport.internal.handshake.EndpointIdentity;
-import io.picsou.transport.internal.peer.LogDifferences;
-import io.picsou.transport.internal.peer.PeerMetrics;
-import io.picsou.transport.internal.peer.RemotePeer;
-import io.picsou.transport.metrics.MetricGroup;
+import io.picsou.transport.handshake.EndpointIdentity;
+import io.picsou.transport.peer.LogDifferences;
+import io.picsou.transport.peer.PeerMetrics;
+import io.picsou.transport.peer.RemotePeer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -7,7 +7,6 @@
  * <p>Each endpoint has one driver thread. Only that thread touches the protocol core, the send
  * queues and the state of connections, so none of them needs a lock. gRPC's threads only decode and
  * verify batches and post them to the driver. The application exchanges frames with the driver
- * through queues that are bounded in bytes. The implementation is in {@code
- * io.picsou.transport.internal}.
+ * through queues that are bounded in bytes. The implementation is in {@code io.picsou.transport}.
  */
 package io.picsou.transport.endpoint;

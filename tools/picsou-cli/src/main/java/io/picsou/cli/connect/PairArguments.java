@@ -1,9 +1,9 @@
 package io.picsou.cli.connect;
 
-import io.picsou.pair.internal.model.Pair;
-import io.picsou.pair.internal.model.PairLink;
-import io.picsou.pair.internal.model.Side;
 import io.picsou.runner.InvalidConfigurationException;
+import io.picsou.standby.pair.model.Pair;
+import io.picsou.standby.pair.model.PairLink;
+import io.picsou.standby.pair.model.Side;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;

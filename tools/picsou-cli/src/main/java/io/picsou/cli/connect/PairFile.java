@@ -1,7 +1,7 @@
 package io.picsou.cli.connect;
 
 import io.picsou.cli.process.SettingWarnings;
-import io.picsou.pair.internal.model.Pair;
+import io.picsou.standby.pair.model.Pair;
 import java.nio.file.Path;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;

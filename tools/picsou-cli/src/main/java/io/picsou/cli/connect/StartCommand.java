@@ -1,15 +1,15 @@
 package io.picsou.cli.connect;
 
 import io.picsou.cli.failover.RescueOptions;
-import io.picsou.pair.internal.check.SplitCheck;
-import io.picsou.pair.internal.control.PairSession;
-import io.picsou.pair.internal.model.PairLink;
-import io.picsou.pair.internal.progress.ProgressOutput;
-import io.picsou.rsm.etcd.internal.failover.Executor;
-import io.picsou.rsm.etcd.internal.planner.Request;
-import io.picsou.rsm.etcd.internal.planner.Request.Consent;
-import io.picsou.rsm.etcd.internal.planner.Request.Trigger;
-import io.picsou.rsm.etcd.internal.records.Scope;
+import io.picsou.etcd.replication.records.Scope;
+import io.picsou.standby.failover.Executor;
+import io.picsou.standby.pair.check.SplitCheck;
+import io.picsou.standby.pair.control.PairSession;
+import io.picsou.standby.pair.model.PairLink;
+import io.picsou.standby.pair.progress.ProgressOutput;
+import io.picsou.standby.planner.Request;
+import io.picsou.standby.planner.Request.Consent;
+import io.picsou.standby.planner.Request.Trigger;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;

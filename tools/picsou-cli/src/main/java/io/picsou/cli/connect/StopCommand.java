@@ -1,15 +1,15 @@
 package io.picsou.cli.connect;
 
-import io.picsou.pair.internal.control.PairConnectors;
-import io.picsou.pair.internal.control.PairSession;
-import io.picsou.pair.internal.model.ConnectorRole;
-import io.picsou.pair.internal.model.Pair;
-import io.picsou.pair.internal.model.PairLink;
-import io.picsou.pair.internal.model.Side;
-import io.picsou.pair.internal.progress.ProgressOutput;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.internal.failover.RepairStore;
 import io.picsou.runner.InvalidConfigurationException;
+import io.picsou.standby.failover.RepairStore;
+import io.picsou.standby.pair.control.PairConnectors;
+import io.picsou.standby.pair.control.PairSession;
+import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.Pair;
+import io.picsou.standby.pair.model.PairLink;
+import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.progress.ProgressOutput;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

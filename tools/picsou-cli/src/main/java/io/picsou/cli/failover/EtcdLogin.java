@@ -1,15 +1,15 @@
 package io.picsou.cli.failover;
 
-import static io.picsou.rsm.etcd.EtcdConfig.APPLIED_PREFIX;
-import static io.picsou.rsm.etcd.EtcdConfig.ENDPOINTS;
-import static io.picsou.rsm.etcd.EtcdConfig.PASSWORD;
-import static io.picsou.rsm.etcd.EtcdConfig.SSL_CA;
-import static io.picsou.rsm.etcd.EtcdConfig.SSL_CERTIFICATE;
-import static io.picsou.rsm.etcd.EtcdConfig.SSL_KEY;
-import static io.picsou.rsm.etcd.EtcdConfig.USER;
+import static io.picsou.etcd.client.EtcdConfig.APPLIED_PREFIX;
+import static io.picsou.etcd.client.EtcdConfig.ENDPOINTS;
+import static io.picsou.etcd.client.EtcdConfig.PASSWORD;
+import static io.picsou.etcd.client.EtcdConfig.SSL_CA;
+import static io.picsou.etcd.client.EtcdConfig.SSL_CERTIFICATE;
+import static io.picsou.etcd.client.EtcdConfig.SSL_KEY;
+import static io.picsou.etcd.client.EtcdConfig.USER;
 
 import io.picsou.cli.process.Terminal;
-import io.picsou.rsm.etcd.mirror.MirrorEnd;
+import io.picsou.standby.mirror.MirrorEnd;
 import java.io.Console;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,16 +1,16 @@
 package io.picsou.cli.failover;
 
 import com.google.common.collect.Comparators;
-import io.picsou.rsm.etcd.internal.client.LeaseClient;
-import io.picsou.rsm.etcd.internal.failover.Replication;
-import io.picsou.rsm.etcd.internal.failover.Site;
-import io.picsou.rsm.etcd.internal.failover.Standbys;
-import io.picsou.rsm.etcd.internal.records.MirrorCheckpoint;
-import io.picsou.rsm.etcd.mirror.Mirror;
-import io.picsou.rsm.etcd.mirror.MirrorEnd;
-import io.picsou.rsm.etcd.mirror.MirrorOptions;
-import io.picsou.rsm.etcd.mirror.MirrorProgress;
-import io.picsou.rsm.etcd.mirror.MirrorSettings;
+import io.picsou.etcd.client.connection.LeaseClient;
+import io.picsou.etcd.replication.records.MirrorCheckpoint;
+import io.picsou.standby.failover.Replication;
+import io.picsou.standby.failover.Site;
+import io.picsou.standby.failover.Standbys;
+import io.picsou.standby.mirror.Mirror;
+import io.picsou.standby.mirror.MirrorEnd;
+import io.picsou.standby.mirror.MirrorOptions;
+import io.picsou.standby.mirror.MirrorProgress;
+import io.picsou.standby.mirror.MirrorSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.function.Consumer;

@@ -1,17 +1,17 @@
 package io.picsou.cli.failover;
 
 import com.google.protobuf.ByteString;
-import io.picsou.rsm.etcd.internal.client.KvClient;
-import io.picsou.rsm.etcd.internal.failover.RescueFile;
-import io.picsou.rsm.etcd.internal.failover.RescueFile.Entry;
-import io.picsou.rsm.etcd.internal.failover.RescueIndex;
-import io.picsou.rsm.etcd.internal.failover.RescueLoader;
-import io.picsou.rsm.etcd.internal.failover.RescueReader;
-import io.picsou.rsm.etcd.internal.failover.RescueTarget;
-import io.picsou.rsm.etcd.internal.failover.Standbys;
-import io.picsou.rsm.etcd.keys.KeyText;
-import io.picsou.rsm.etcd.mirror.MirrorEnd;
+import io.picsou.etcd.client.connection.KvClient;
+import io.picsou.etcd.client.keys.KeyText;
 import io.picsou.runner.InvalidConfigurationException;
+import io.picsou.standby.failover.RescueFile;
+import io.picsou.standby.failover.RescueFile.Entry;
+import io.picsou.standby.failover.RescueIndex;
+import io.picsou.standby.failover.RescueLoader;
+import io.picsou.standby.failover.RescueReader;
+import io.picsou.standby.failover.RescueTarget;
+import io.picsou.standby.failover.Standbys;
+import io.picsou.standby.mirror.MirrorEnd;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;

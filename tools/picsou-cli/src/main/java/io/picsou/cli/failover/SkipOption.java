@@ -1,7 +1,7 @@
 package io.picsou.cli.failover;
 
-import io.picsou.rsm.etcd.internal.promotion.Promotion;
-import io.picsou.rsm.etcd.internal.promotion.Skip;
+import io.picsou.standby.promotion.Promotion;
+import io.picsou.standby.promotion.Skip;
 import java.util.HashSet;
 import java.util.Set;
 import picocli.CommandLine.Option;

@@ -2,8 +2,8 @@ package io.picsou.cli.log;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
+import io.picsou.etcd.replication.entries.DecodedEntry;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.internal.entries.DecodedEntry;
 import io.picsou.rsm.file.FileLogReader;
 import io.picsou.rsm.file.FileLogReader.IfMissing;
 import io.picsou.rsm.file.LogFiles;

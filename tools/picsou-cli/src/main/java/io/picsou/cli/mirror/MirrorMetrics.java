@@ -2,8 +2,8 @@ package io.picsou.cli.mirror;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.picsou.rsm.etcd.mirror.MirrorProgress;
-import io.picsou.rsm.etcd.mirror.MirrorProgress.Phase;
+import io.picsou.standby.mirror.MirrorProgress;
+import io.picsou.standby.mirror.MirrorProgress.Phase;
 import io.prometheus.metrics.expositionformats.PrometheusTextFormatWriter;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot;
 import io.prometheus.metrics.model.snapshots.CounterSnapshot.CounterDataPointSnapshot;

@@ -1,9 +1,9 @@
 package io.picsou.cli.mirror;
 
 import io.picsou.cli.mirror.ProbeServer.Response;
-import io.picsou.rsm.etcd.mirror.MirrorProgress;
-import io.picsou.rsm.etcd.mirror.MirrorProgress.Phase;
 import io.picsou.runner.InvalidConfigurationException;
+import io.picsou.standby.mirror.MirrorProgress;
+import io.picsou.standby.mirror.MirrorProgress.Phase;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.util.List;

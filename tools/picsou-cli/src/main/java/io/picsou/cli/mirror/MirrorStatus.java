@@ -1,7 +1,7 @@
 package io.picsou.cli.mirror;
 
 import io.picsou.cli.process.Terminal;
-import io.picsou.rsm.etcd.mirror.MirrorProgress;
+import io.picsou.standby.mirror.MirrorProgress;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.Locale;

@@ -1,7 +1,7 @@
 package io.picsou.cli.process;
 
-import io.picsou.rsm.etcd.internal.promotion.PromotionRefusedException;
 import io.picsou.runner.InvalidConfigurationException;
+import io.picsou.standby.promotion.PromotionRefusedException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileAlreadyExistsException;

@@ -1,7 +1,7 @@
 package io.picsou.cli.process;
 
-import io.picsou.pair.internal.rest.RestSecurity;
-import io.picsou.transport.settings.PemFile;
+import io.picsou.common.settings.PemFile;
+import io.picsou.standby.pair.rest.RestSecurity;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.stream.Stream;

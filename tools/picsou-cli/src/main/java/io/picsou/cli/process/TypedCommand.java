@@ -1,6 +1,6 @@
 package io.picsou.cli.process;
 
-import io.picsou.rsm.etcd.internal.failover.Operator;
+import io.picsou.standby.failover.Operator;
 import java.util.Iterator;
 import java.util.StringJoiner;
 import picocli.CommandLine.ParseResult;

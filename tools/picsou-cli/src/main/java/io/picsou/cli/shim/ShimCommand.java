@@ -11,5 +11,5 @@ import picocli.CommandLine.Command;
       "Each replica of the sending side runs `produce`, each of the receiving side `consume`."
     },
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {ShimProduceCommand.class, ShimConsumeCommand.class, ShimBrokersCommand.class})
+    subcommands = {ShimProduceCommand.class, ShimConsumeCommand.class})
 public final class ShimCommand {}

@@ -1,6 +1,6 @@
 package io.picsou.cli.status;
 
-import io.picsou.pair.internal.rest.RestResponse.Offset;
+import io.picsou.standby.pair.rest.RestResponse.Offset;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;

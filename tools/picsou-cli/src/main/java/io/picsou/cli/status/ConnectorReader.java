@@ -1,12 +1,12 @@
 package io.picsou.cli.status;
 
 import io.picsou.cli.status.ConnectorStatus.Flow;
-import io.picsou.pair.internal.rest.ConnectClient;
-import io.picsou.pair.internal.rest.ConnectClient.Request;
-import io.picsou.pair.internal.rest.RegisteredConnector;
-import io.picsou.pair.internal.rest.RestResponse;
-import io.picsou.pair.internal.rest.UnreachableException;
-import io.picsou.transport.internal.handshake.LinkTls;
+import io.picsou.standby.pair.rest.ConnectClient;
+import io.picsou.standby.pair.rest.ConnectClient.Request;
+import io.picsou.standby.pair.rest.RegisteredConnector;
+import io.picsou.standby.pair.rest.RestResponse;
+import io.picsou.standby.pair.rest.UnreachableException;
+import io.picsou.transport.handshake.LinkTls;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

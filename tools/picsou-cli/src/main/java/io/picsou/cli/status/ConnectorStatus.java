@@ -1,6 +1,6 @@
 package io.picsou.cli.status;
 
-import io.picsou.pair.internal.rest.RegisteredConnector.Task;
+import io.picsou.standby.pair.rest.RegisteredConnector.Task;
 import java.util.List;
 import java.util.stream.Collectors;
 

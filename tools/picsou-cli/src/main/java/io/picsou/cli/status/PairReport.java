@@ -1,7 +1,7 @@
 package io.picsou.cli.status;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
-import io.picsou.pair.internal.rest.RegisteredConnector;
+import io.picsou.standby.pair.rest.RegisteredConnector;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -1,7 +1,7 @@
 package io.picsou.cli.status;
 
 import io.picsou.cli.status.WorkerJmx.Bean;
-import io.picsou.pair.internal.rest.RegisteredConnector.Task;
+import io.picsou.standby.pair.rest.RegisteredConnector.Task;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;

@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.picsou.cli.Picsou;
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
-import io.picsou.rsm.etcd.Etcdctl;
-import io.picsou.rsm.etcd.internal.lease.LeaseKeys;
-import io.picsou.rsm.etcd.internal.lease.SourceFact;
-import io.picsou.rsm.etcd.internal.records.SnapshotMarker;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
+import io.picsou.etcd.client.Etcdctl;
+import io.picsou.etcd.replication.lease.LeaseKeys;
+import io.picsou.etcd.replication.lease.SourceFact;
+import io.picsou.etcd.replication.records.SnapshotMarker;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;

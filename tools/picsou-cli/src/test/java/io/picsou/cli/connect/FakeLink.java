@@ -1,14 +1,14 @@
 package io.picsou.cli.connect;
 
 import io.picsou.core.entry.Frame;
-import io.picsou.pair.internal.model.ConnectorRole;
-import io.picsou.pair.internal.model.PairLink;
+import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.etcd.replication.apply.EtcdApplier;
+import io.picsou.etcd.replication.read.EtcdLogReader;
+import io.picsou.etcd.replication.read.EtcdOffset;
+import io.picsou.etcd.replication.read.ReaderOptions;
 import io.picsou.rsm.RsmException;
-import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.internal.apply.EtcdApplier;
-import io.picsou.rsm.etcd.internal.read.EtcdLogReader;
-import io.picsou.rsm.etcd.internal.read.EtcdOffset;
-import io.picsou.rsm.etcd.internal.read.ReaderOptions;
+import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.PairLink;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

@@ -2,12 +2,12 @@ package io.picsou.cli.connect;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
-import io.picsou.rsm.etcd.EtcdConfig;
-import io.picsou.rsm.etcd.internal.client.KvClient;
-import io.picsou.rsm.etcd.internal.failover.LogSource;
-import io.picsou.rsm.etcd.internal.records.SinkKeys;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
+import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.etcd.client.connection.KvClient;
+import io.picsou.etcd.replication.records.SinkKeys;
+import io.picsou.standby.failover.LogSource;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

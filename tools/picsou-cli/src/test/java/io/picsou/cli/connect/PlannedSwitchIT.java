@@ -5,10 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
-import io.picsou.rsm.etcd.EtcdClient;
-import io.picsou.rsm.etcd.EtcdCluster;
-import io.picsou.rsm.etcd.internal.records.RoleRecord;
-import io.picsou.rsm.etcd.keys.KeyInterval;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
+import io.picsou.etcd.client.keys.KeyInterval;
+import io.picsou.etcd.replication.records.RoleRecord;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

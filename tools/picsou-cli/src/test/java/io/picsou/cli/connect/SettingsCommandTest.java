@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.picsou.cli.Picsou;
-import io.picsou.pair.internal.model.Pair;
+import io.picsou.standby.pair.model.Pair;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.cli.status.ConnectorStatus.Flow;
 import io.picsou.cli.status.WorkerJmx.Bean;
-import io.picsou.pair.internal.rest.RegisteredConnector.Task;
+import io.picsou.standby.pair.rest.RegisteredConnector.Task;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.util.HashMap;

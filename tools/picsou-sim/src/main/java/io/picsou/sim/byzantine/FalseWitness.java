@@ -4,7 +4,7 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Message;
-import io.picsou.core.protocol.internal.Messages;
+import io.picsou.core.protocol.Messages;
 import io.picsou.core.vouch.RunDigest;
 import java.util.HashMap;
 import java.util.List;

@@ -3,7 +3,7 @@ package io.picsou.sim.byzantine;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.Envelope;
-import io.picsou.core.protocol.internal.Messages;
+import io.picsou.core.protocol.Messages;
 import java.util.BitSet;
 import java.util.function.Consumer;
 

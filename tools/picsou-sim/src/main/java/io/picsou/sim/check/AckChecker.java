@@ -2,7 +2,7 @@ package io.picsou.sim.check;
 
 import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.Envelope;
-import io.picsou.core.protocol.internal.Messages;
+import io.picsou.core.protocol.Messages;
 import io.picsou.sim.node.Node;
 import io.picsou.sim.node.ReceiverNode;
 

@@ -3,7 +3,7 @@ package io.picsou.sim.experiment;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.Message;
-import io.picsou.core.protocol.internal.Messages;
+import io.picsou.core.protocol.Messages;
 import io.picsou.sim.net.WireSize;
 
 /**

@@ -1,0 +1,75 @@
+package io.picsou.common.connect;
+
+import io.picsou.common.connect.ConverterProbe.Result;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigException;
+
+/** Checks the converters that a connector's configuration names. Connect defines these keys. */
+public final class ConverterSettings {
+  public static final String KEY = "key.converter";
+  public static final String VALUE = "value.converter";
+
+  /** The converter that leaves bytes as they are. */
+  public static final String BYTE_ARRAY = "org.apache.kafka.connect.converters.ByteArrayConverter";
+
+  /** Connect also accepts these aliases. */
+  private static final Set<String> KEEPS_BYTES =
+      Set.of(BYTE_ARRAY, "ByteArrayConverter", "ByteArray");
+
+  /**
+   * Connect's other converters, and those that would contact a schema registry if they were probed.
+   */
+  private static final Pattern CHANGES_BYTES =
+      Pattern.compile(
+          "(org\\.apache\\.kafka\\.connect\\.(converters|json|storage)\\.)?"
+              + "(String|Boolean|Double|Float|Integer|Long|Short|Json)(Converter)?"
+              + "|(.*\\.)?(Avro|Protobuf|JsonSchema)(Converter)?");
+
+  private ConverterSettings() {}
+
+  /** Whether the connector itself names a converter that leaves bytes as they are. */
+  public static boolean keepsBytes(AbstractConfig config, String key) {
+    return probe(config, key) == Result.KEEPS_BYTES;
+  }
+
+  private static Result probe(AbstractConfig config, String key) {
+    String converter = RecordSettings.text(config, key).trim();
+    if (converter.isEmpty()) {
+      return Result.UNKNOWN;
+    }
+    if (KEEPS_BYTES.contains(converter)) {
+      return Result.KEEPS_BYTES;
+    }
+    return CHANGES_BYTES.matcher(converter).matches()
+        ? Result.CHANGES_BYTES
+        : ConverterProbe.of(config, key);
+  }
+
+  /**
+   * Rejects a value converter that changes bytes. The key converter is not checked here, because it
+   * does not matter for a log whose entries have no keys.
+   */
+  static void check(AbstractConfig config) {
+    if (probe(config, VALUE) == Result.CHANGES_BYTES && !hasCustomTransformation(config)) {
+      throw new ConfigException(
+          VALUE,
+          RecordSettings.text(config, VALUE),
+          "it does not keep the bytes of entries: use " + BYTE_ARRAY);
+    }
+  }
+
+  /**
+   * A custom transformation may convert bytes to text and back, which makes a text converter valid.
+   */
+  private static boolean hasCustomTransformation(AbstractConfig config) {
+    for (String alias : RecordSettings.text(config, "transforms").split(",")) {
+      String type = RecordSettings.text(config, "transforms." + alias.trim() + ".type").trim();
+      if (type.contains(".") && !type.startsWith("org.apache.kafka.connect.transforms.")) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,43 @@
+package io.picsou.common.connect;
+
+import java.util.function.LongFunction;
+
+/** A task at one end of a link. */
+public interface LinkTask {
+  /**
+   * Returns whether the link makes progress that the task's records do not show yet. Any thread may
+   * call this.
+   */
+  boolean isProgressing();
+
+  /**
+   * Lets a sender declare that its log ends with the confirmed records, or withdraw that. Call it
+   * regularly, from any thread.
+   */
+  default void declareEnd(boolean hasEnded) {}
+
+  /**
+   * Returns why the copies are not known to be complete, or null if they are. A sender knows that
+   * of the connected receivers, and a receiver of its own copy. Any thread may call this.
+   */
+  String unconfirmedEnd();
+
+  /**
+   * Gives a sender the fingerprint of its log before the first {@code put}, because an idle topic
+   * has no record to carry it.
+   */
+  default void identifyLog(String fingerprint) {}
+
+  /**
+   * Tells a receiver which log it has delivered before its start. Call this before the task starts.
+   *
+   * @param fingerprint returns the result of {@link CopyConnector#fingerprint} for an entry
+   * @param tail returns that of {@link CopyConnector#tail}
+   */
+  default void continueCopy(LongFunction<String> fingerprint, LongFunction<String> tail) {}
+
+  /** Returns why a sender's acknowledgments do not count, or null. Any thread may call this. */
+  default String logRefusal() {
+    return null;
+  }
+}

@@ -1,0 +1,54 @@
+package io.picsou.common.metrics;
+
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.DoubleSupplier;
+
+/**
+ * Publishes how far a task has come in its log. The tags name the topic and the log, so that an
+ * alert can compare connectors without knowing their names.
+ */
+public final class PositionMetrics {
+  /** What a task does with the log. The first two write a topic, and the others read one. */
+  public enum Role {
+    READER,
+    RECEIVER,
+    SENDER,
+    WRITER
+  }
+
+  /** The component names are metric names. */
+  private record Position(double entry, int replicas) {}
+
+  private PositionMetrics() {}
+
+  /**
+   * Publishes a position until the result is closed.
+   *
+   * @param log the name of the log, which is empty if a sink does not know it in advance
+   * @param replicas the number of partitions that the connector needs, or 0 if any number will do
+   * @param entry supplies the position, or NaN if it is unknown
+   */
+  public static MetricRegistration register(
+      Role role,
+      Map<String, String> settings,
+      String log,
+      String topic,
+      int partition,
+      int replicas,
+      DoubleSupplier entry) {
+    Map<String, String> tags = new LinkedHashMap<>();
+    tags.put("role", role.name().toLowerCase(Locale.ROOT));
+    // Older releases of picsou status would take a bean with the tag connector for a replica.
+    tags.put("name", settings.getOrDefault("name", ""));
+    tags.put("log", log);
+    tags.put("topic", topic);
+    tags.put("partition", Integer.toString(partition));
+    return JmxMetrics.register(
+        List.of(
+            new MetricGroup(
+                "position", tags, List.of(() -> new Position(entry.getAsDouble(), replicas)))));
+  }
+}

@@ -1,0 +1,414 @@
+package io.picsou.etcd.client.connection;
+
+import com.google.common.collect.Comparators;
+import com.google.common.primitives.Longs;
+import com.google.common.util.concurrent.Futures;
+import com.google.common.util.concurrent.ListenableFuture;
+import com.google.common.util.concurrent.MoreExecutors;
+import io.etcd.jetcd.api.AuthenticateRequest;
+import io.etcd.jetcd.api.CompactionRequest;
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.StatusRequest;
+import io.etcd.jetcd.api.StatusResponse;
+import io.etcd.jetcd.api.TxnRequest;
+import io.etcd.jetcd.api.TxnResponse;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.picsou.etcd.client.EtcdCaller;
+import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.log.Backoff;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.UnansweredException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends requests to an etcd cluster, with retries and failover. It uses one member until that
+ * member fails or hangs. A request may reach etcd more than once, so it must be safe to repeat. Not
+ * thread-safe, except for {@link #close}.
+ */
+public final class KvClient implements EtcdCaller, AutoCloseable {
+  /** How many requests callers should pass at once to the methods that take several. */
+  public static final int MAX_IN_FLIGHT = 256;
+
+  private static final Logger LOG = LoggerFactory.getLogger(KvClient.class);
+
+  private static final long MIN_RESPONSE_ALLOWANCE = 100_000;
+  private static final long MAX_RESPONSE_ALLOWANCE = 1_600_000;
+
+  /** After this time without a response, the client checks whether its member hangs. */
+  private static final long OVERDUE_NANOS = Duration.ofSeconds(1).toNanos();
+
+  private final EtcdConfig config;
+  private final List<EtcdMember> members;
+  private final boolean authenticates;
+  private final Duration contactTimeout;
+  private final Duration timeout;
+  private final Backoff backoff;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final MemberSelector selector;
+
+  /**
+   * The response size that the deadline of a read allows for. It doubles after each timeout, so
+   * that large responses get through a slow link.
+   */
+  private long responseAllowanceBytes;
+
+  /** The request that has no final result yet, or null. */
+  private Object pendingRequest;
+
+  /** The limit with which the pending read was last sent. */
+  private long pageLimit;
+
+  /** Whether the last call has had a response. */
+  private boolean hasContact;
+
+  private boolean repeated;
+  private ListenableFuture<?> pendingResponse;
+  private Status lastFailure;
+  private long retryAtNanos;
+  private long firstAttemptNanos;
+
+  /**
+   * Since when the member has owed a response. A request that replaces an unanswered one keeps this
+   * time.
+   */
+  private long waitingSinceNanos;
+
+  /**
+   * Creates lazy connections to all members in the settings.
+   *
+   * @param timeout how long one {@link #call} waits for a response
+   */
+  public KvClient(EtcdConfig config, Duration timeout) {
+    this(config, timeout, timeout);
+  }
+
+  /**
+   * Creates a client that waits longer for a cluster that has responded than for one that is down.
+   *
+   * @param contactTimeout applies until the first response, and again after a call has timed out
+   * @param timeout applies otherwise, unless it is shorter
+   */
+  public KvClient(EtcdConfig config, Duration contactTimeout, Duration timeout) {
+    this.config = config;
+    this.members = config.endpoints().stream().map(e -> new EtcdMember(config, e)).toList();
+    this.authenticates = !config.user().isEmpty();
+    this.contactTimeout = contactTimeout;
+    this.timeout = Comparators.max(contactTimeout, timeout);
+    this.backoff = EtcdMember.backoff(config);
+    this.selector = new MemberSelector(config);
+  }
+
+  /**
+   * Sends a transaction, and retries until there is a response or the timeout expires. If the
+   * caller then repeats the call, it waits for the request that is still in flight instead of
+   * sending a new one, so that a slow cluster can finish.
+   *
+   * @param what describes the transaction in error messages
+   * @throws UnansweredException if the timeout expires although no member has failed
+   * @throws RsmException if etcd rejects the request permanently, or, as a retriable exception, if
+   *     members keep failing
+   */
+  @Override
+  public TxnResponse call(String what, TxnRequest request) throws InterruptedException {
+    return call(what, request, member -> member.kvAsync(request.getSerializedSize()).txn(request));
+  }
+
+  /**
+   * Sends a transaction that must not reach etcd twice. The result is empty if a retry would be
+   * needed, and the transaction may then still commit.
+   */
+  public Optional<TxnResponse> callOnce(String what, TxnRequest request)
+      throws InterruptedException {
+    return Optional.ofNullable(
+        call(
+            what,
+            request,
+            member ->
+                repeated
+                    ? Futures.<TxnResponse>immediateFuture(null)
+                    : member.kvAsync(request.getSerializedSize()).txn(request)));
+  }
+
+  /** Reads keys. If a page is too large for this client, the retries have a lower limit. */
+  @Override
+  public RangeResponse range(String what, RangeRequest request) throws InterruptedException {
+    return call(
+        what, request, member -> member.kvAsync(responseAllowanceBytes).range(shrunk(request)));
+  }
+
+  private RangeRequest shrunk(RangeRequest request) {
+    if (!repeated) {
+      pageLimit = request.getLimit();
+    } else if (pageLimit > 1 && lastFailure != null && EtcdErrors.isResponseTooLarge(lastFailure)) {
+      pageLimit = Math.max(1, pageLimit / 4);
+    }
+    return request.toBuilder().setLimit(pageLimit).build();
+  }
+
+  /**
+   * Sends several reads concurrently. The response is null for a revision that is compacted or in
+   * the future.
+   */
+  public List<RangeResponse> ranges(String what, List<RangeRequest> requests)
+      throws InterruptedException {
+    return requests.isEmpty() ? List.of() : callAll(what, requests, this::rangeUnlessCompacted);
+  }
+
+  /**
+   * Sends several transactions at once, in no particular order. A retry sends all of them again.
+   */
+  public List<TxnResponse> calls(String what, List<TxnRequest> requests)
+      throws InterruptedException {
+    return callAll(
+        what, requests, (member, each) -> member.kvAsync(each.getSerializedSize()).txn(each));
+  }
+
+  /**
+   * Like {@link #calls}, for transactions that return keys. The response is null if it exceeds the
+   * given size.
+   */
+  public List<TxnResponse> callsUnlessTooLarge(String what, List<TxnRequest> requests, int maxBytes)
+      throws InterruptedException {
+    return callAll(
+        what,
+        requests,
+        (member, each) ->
+            nullIf(
+                EtcdErrors::isResponseTooLarge,
+                member
+                    .kvAsync(each.getSerializedSize() + responseAllowanceBytes)
+                    .withMaxInboundMessageSize(maxBytes)
+                    .txn(each)));
+  }
+
+  /** Returns the index of the current member, which may change with any request. */
+  public int currentMember() {
+    return selector.current();
+  }
+
+  /** Returns the status of the current member. */
+  public StatusResponse status() throws InterruptedException {
+    StatusRequest request = StatusRequest.getDefaultInstance();
+    return call("reading the status", request, member -> member.maintenanceAsync().status(request));
+  }
+
+  /** Reads the metrics of the current member on another thread, without retries. */
+  public CompletableFuture<MemberMetrics> metrics() {
+    String url = config.endpoints().get(selector.current());
+    return CompletableFuture.supplyAsync(
+        () -> MemberMetrics.read(config, url),
+        task -> {
+          Thread thread = new Thread(task, "picsou-etcd-metrics");
+          thread.setDaemon(true);
+          thread.start();
+        });
+  }
+
+  /**
+   * Returns whether the cluster has authentication enabled. etcd 3.4 reveals that only to a login.
+   */
+  public boolean hasAuthentication() throws InterruptedException {
+    AuthenticateRequest login =
+        authenticates ? EtcdMember.loginRequest(config) : AuthenticateRequest.getDefaultInstance();
+    return call("logging in", login, member -> member.hasAuthentication(login));
+  }
+
+  /**
+   * Discards the history before a revision.
+   *
+   * @throws HistoryUnavailableException if that revision is compacted already
+   */
+  public void compact(long revision) throws InterruptedException {
+    CompactionRequest request = CompactionRequest.newBuilder().setRevision(revision).build();
+    call("compacting", request, member -> member.kvAsync().compact(request));
+  }
+
+  <Q, A> List<A> callAll(
+      String what, List<Q> requests, BiFunction<EtcdMember, Q, ListenableFuture<A>> send)
+      throws InterruptedException {
+    return call(
+        what,
+        requests,
+        member -> all(requests.stream().map(each -> send.apply(member, each)).toList()));
+  }
+
+  private ListenableFuture<RangeResponse> rangeUnlessCompacted(
+      EtcdMember member, RangeRequest request) {
+    return nullIf(EtcdErrors::isLost, member.kvAsync(responseAllowanceBytes).range(request));
+  }
+
+  private static <T> ListenableFuture<T> nullIf(
+      Predicate<Status> isExpected, ListenableFuture<T> response) {
+    return Futures.catching(
+        response,
+        StatusRuntimeException.class,
+        failure -> {
+          if (isExpected.test(failure.getStatus())) {
+            return null;
+          }
+          throw failure;
+        },
+        MoreExecutors.directExecutor());
+  }
+
+  /** Like {@link Futures#allAsList}, but does not log when several futures fail. */
+  private static <T> ListenableFuture<List<T>> all(List<ListenableFuture<T>> futures) {
+    return Futures.whenAllComplete(futures)
+        .call(
+            () -> {
+              List<T> done = new ArrayList<>();
+              for (ListenableFuture<T> each : futures) {
+                done.add(Futures.getDone(each));
+              }
+              return done;
+            },
+            MoreExecutors.directExecutor());
+  }
+
+  /**
+   * Sends any request, with the retries of {@link #call(String, TxnRequest)}.
+   *
+   * @param request identifies the request. If it equals the pending one, the call resumes waiting
+   *     for that.
+   */
+  <T> T call(String what, Object request, Function<EtcdMember, ListenableFuture<T>> send)
+      throws InterruptedException {
+    long start = System.nanoTime();
+    if (pendingRequest == null) {
+      firstAttemptNanos = start;
+    }
+    long deadline = start + (hasContact ? timeout : contactTimeout).toNanos();
+    hasContact = false;
+    while (true) {
+      awaitBackoff(what, deadline);
+      if (pendingResponse == null || !request.equals(pendingRequest)) {
+        if (selector.isKnownToHang()) {
+          leaveHungMember();
+        }
+        if (pendingResponse == null || pendingResponse.isDone()) {
+          waitingSinceNanos = System.nanoTime();
+        }
+        cancelPending();
+        repeated = request.equals(pendingRequest);
+        pendingRequest = request;
+        pendingResponse = send.apply(members.get(selector.current()));
+      }
+      try {
+        long waitNanos =
+            Longs.constrainToRange(deadline - System.nanoTime(), 0, MemberSelector.POLL.toNanos());
+        @SuppressWarnings("unchecked") // Equal requests are sent by the same function.
+        T response = (T) pendingResponse.get(waitNanos, TimeUnit.NANOSECONDS);
+        onCompleted();
+        return response;
+      } catch (TimeoutException e) {
+        if (System.nanoTime() - waitingSinceNanos >= OVERDUE_NANOS && selector.checkForHang()) {
+          leaveHungMember();
+        } else if (System.nanoTime() - deadline >= 0) {
+          throw unanswered(what);
+        }
+      } catch (ExecutionException e) {
+        pendingResponse = null;
+        onFailure(what, Status.fromThrowable(e.getCause()));
+      }
+    }
+  }
+
+  @Override
+  public boolean repeated() {
+    return repeated;
+  }
+
+  /** Waits until the next attempt is due. */
+  private void awaitBackoff(String what, long deadline) throws InterruptedException {
+    long now = System.nanoTime();
+    if (lastFailure == null || retryAtNanos - now <= 0) {
+      return;
+    }
+    if (closed.await(Math.min(retryAtNanos, deadline) - now, TimeUnit.NANOSECONDS)) {
+      throw new RsmException(what + " was abandoned: closed", true, lastFailure.asException());
+    }
+    if (deadline - retryAtNanos < 0) {
+      throw unanswered(what);
+    }
+  }
+
+  /** This counts as no failure and needs no backoff, because another member has just responded. */
+  private void leaveHungMember() {
+    cancelPending();
+    pendingResponse = null;
+    members.get(selector.current()).reconnect(Status.UNAVAILABLE);
+    selector.advance();
+  }
+
+  private void cancelPending() {
+    if (pendingResponse != null) {
+      pendingResponse.cancel(true);
+    }
+  }
+
+  private void onCompleted() {
+    hasContact = true;
+    pendingRequest = null;
+    pendingResponse = null;
+    lastFailure = null;
+    backoff.succeeded();
+  }
+
+  private void onFailure(String what, Status status) {
+    EtcdMember member = members.get(selector.current());
+    boolean loginHelps = authenticates && EtcdErrors.needsLogin(status);
+    if (EtcdErrors.isPermanent(status) && !loginHelps) {
+      onCompleted();
+      throw EtcdErrors.refused(what, "member " + member, status);
+    }
+    if (lastFailure == null) {
+      LOG.info("etcd member {}: {}; retrying", member, EtcdErrors.text(status));
+    }
+    lastFailure = status;
+    if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+      responseAllowanceBytes =
+          Math.min(
+              MAX_RESPONSE_ALLOWANCE, Math.max(MIN_RESPONSE_ALLOWANCE, 2 * responseAllowanceBytes));
+    }
+    long now = System.nanoTime();
+    retryAtNanos = now + backoff.failed(now);
+    member.reconnect(status);
+    if (!loginHelps) {
+      selector.advance();
+    }
+  }
+
+  private RsmException unanswered(String what) {
+    if (lastFailure == null) {
+      return new UnansweredException(what + " has no answer yet from etcd " + members);
+    }
+    Duration elapsed = Duration.ofNanos(System.nanoTime() - firstAttemptNanos);
+    return EtcdErrors.unanswered(what, "etcd " + members, elapsed, lastFailure);
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+    members.forEach(EtcdMember::close);
+  }
+
+  @Override
+  public String toString() {
+    return members.toString();
+  }
+}

@@ -1,0 +1,6 @@
+/**
+ * The types that all layers of the etcd code share. {@link EtcdConfig} holds the settings. {@link
+ * EtcdCaller} sends requests, and a {@link RevisionWatch} returns {@link RevisionEvents} after a
+ * {@link LastRevision}.
+ */
+package io.picsou.etcd.client;

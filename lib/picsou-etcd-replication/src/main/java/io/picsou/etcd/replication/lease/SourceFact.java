@@ -1,0 +1,60 @@
+package io.picsou.etcd.replication.lease;
+
+import com.google.protobuf.ByteString;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** A number that a standby keeps about its source, stored as {@code v1 NUMBER}. */
+public enum SourceFact {
+  /** A log's sequence number minus the source revision of the same entry. */
+  SHIFT,
+  /** A revision that the source has reached. A mirror updates it while it lags. */
+  REVISION,
+  /** The size of the source's database in bytes. */
+  SIZE,
+  /**
+   * The standby has all writes that the source had acknowledged at this time, in milliseconds since
+   * the epoch. It is 0 once heartbeats are turned off.
+   */
+  TIME,
+  /**
+   * 1 if the source is itself a standby, whose keys have no leases that could be replicated.
+   * Otherwise it is 0 or absent.
+   */
+  STANDBY;
+
+  private static final Pattern FORM = Pattern.compile("v1 (-?[0-9]{1,18})");
+
+  /**
+   * Values from this one on are not revisions. A snapshot after a gap renumbers the log with
+   * sequence numbers above the current time in microseconds.
+   */
+  public static final long RENUMBERED = 1_000_000_000_000_000L;
+
+  /**
+   * Returns the source revision of a log's entry, or 0 if it is unknown.
+   *
+   * @param shift the recorded {@link #SHIFT}, or null if the log has not sent it. In that case the
+   *     default of {@code etcd.base.revision} is assumed
+   */
+  public static long revisionOf(long sequence, Long shift) {
+    long revision = shift == null ? sequence + 1 : sequence - shift;
+    return revision < 1 || revision >= RENUMBERED ? 0 : revision;
+  }
+
+  /** Returns the meaning of {@link #STANDBY}, which may be null. */
+  public static boolean isTrue(Long number) {
+    return number != null && number == 1;
+  }
+
+  /** Returns the stored form. It is never a bare number, which would be taken for a checkpoint. */
+  public static ByteString encode(long number) {
+    return ByteString.copyFromUtf8("v1 " + number);
+  }
+
+  /** Parses a stored value. Returns null if it has another format. */
+  public static Long decode(ByteString value) {
+    Matcher form = FORM.matcher(value.toStringUtf8());
+    return form.matches() ? Long.valueOf(form.group(1)) : null;
+  }
+}

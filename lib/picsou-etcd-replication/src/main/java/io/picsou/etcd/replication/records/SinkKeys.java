@@ -1,0 +1,227 @@
+package io.picsou.etcd.replication.records;
+
+import com.google.protobuf.ByteString;
+import io.picsou.etcd.client.keys.ReservedKeys;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * The keys in which the connectors of one log keep their state. Immutable.
+ *
+ * @param prefix the setting {@code etcd.applied.prefix}
+ * @param log the setting {@code rsm.id}
+ */
+public record SinkKeys(String prefix, String log) {
+  /** The value of {@link #state} when the target holds a state that the source has had. */
+  public static final ByteString COMPLETE = ByteString.copyFromUtf8("v1 complete");
+
+  /**
+   * The value of {@link #state} while a snapshot that follows a gap, or a {@link PartialEntry}, is
+   * being applied.
+   */
+  public static final ByteString INCOMPLETE = ByteString.copyFromUtf8("v1 incomplete");
+
+  private static final Pattern REVISION = Pattern.compile("v1 (\\d{1,18})");
+
+  /** Returns the key that holds the sequence of the last applied entry. */
+  public ByteString checkpoint() {
+    return key("");
+  }
+
+  /**
+   * Returns the key that holds {@link #COMPLETE} or {@link #INCOMPLETE}. It is absent before the
+   * first snapshot.
+   */
+  public ByteString state() {
+    return key("state/");
+  }
+
+  /** Returns the key that holds the {@link LinkId} that the checkpoint belongs to. */
+  public ByteString link() {
+    return key("link/");
+  }
+
+  /**
+   * Returns the key that is written with a checkpoint that only a chunk of a paced snapshot, or the
+   * TTLs of its leases, have moved.
+   */
+  public ByteString unchanged() {
+    return key("unchanged/");
+  }
+
+  /** Returns the key of the {@link GapRecord}. */
+  public ByteString gap() {
+    return key("gap/");
+  }
+
+  /** Returns the key that holds a {@link PartialEntry}. */
+  public ByteString partial() {
+    return key("partial/");
+  }
+
+  /**
+   * Returns the key that holds the adopted {@link #revision} of the target. Keys that were last
+   * written at or before it are treated as replicated, although the sink has not written them.
+   */
+  public ByteString adopted() {
+    return key("adopted/");
+  }
+
+  /**
+   * Returns the key that holds the {@link #revision} of the target after which the sink looks for
+   * foreign writes.
+   */
+  public ByteString scanned() {
+    return key("begun/");
+  }
+
+  /** Returns the key that holds the list of foreign keys. */
+  public ByteString foreignKeys() {
+    return key("others/");
+  }
+
+  /** Returns the key that holds the snapshot marker, in the source cluster. */
+  public ByteString snapshotMarker() {
+    return key(ReservedKeys.MARKERS);
+  }
+
+  /**
+   * Returns the log's registration key. It exists in the source cluster once a source connector has
+   * read the log there.
+   */
+  public ByteString sourceName() {
+    return key("sources/");
+  }
+
+  /** Returns the key that records, in the source cluster, which connector has the log's name. */
+  public ByteString owner() {
+    return key("owner/");
+  }
+
+  /** Returns the key that holds a position of the Raft log, in the source cluster. */
+  public ByteString history() {
+    return key("history/");
+  }
+
+  /** Returns the key that holds the digest of the applied history. */
+  public ByteString digest() {
+    return key("digest/");
+  }
+
+  /** Returns the key that holds the current timeline with its digest, in the source cluster. */
+  public ByteString timeline() {
+    return key("timeline/");
+  }
+
+  /** Returns the key that holds the earlier timelines, in the source cluster. */
+  public ByteString pastTimelines() {
+    return key("timelines/");
+  }
+
+  /**
+   * Returns whether each key is the {@link #timeline} or the {@link #pastTimelines} of some log.
+   */
+  public boolean writesOnlyTimelines(List<ByteString> keys) {
+    SinkKeys anyLog = new SinkKeys(prefix, "");
+    return !keys.isEmpty()
+        && keys.stream()
+            .allMatch(
+                key -> key.startsWith(anyLog.timeline()) || key.startsWith(anyLog.pastTimelines()));
+  }
+
+  /** Returns the key that holds the latest TTLs of leases, in the source cluster. */
+  public ByteString ttls() {
+    return key("ttl/");
+  }
+
+  /** Returns the key that holds the size of the database, in the source cluster. */
+  public ByteString databaseSize() {
+    return key("size/");
+  }
+
+  /** Returns the key that holds the time of the last heartbeat, in the source cluster. */
+  public ByteString heartbeat() {
+    return key("heartbeat/");
+  }
+
+  /** Returns the key by which a replica accepts a restore, in the source cluster. */
+  public ByteString restoreVote(int replica) {
+    return key("intact/" + replica + "/");
+  }
+
+  /** Returns the key that a command holds while it changes the log's connectors. */
+  public ByteString lock() {
+    return key("lock/");
+  }
+
+  /** Returns the key that records the last repair of the link, or the removal of its connectors. */
+  public ByteString repair() {
+    return key("repair/");
+  }
+
+  /**
+   * Returns the key that a command writes before it gives the sink a topic that may not exist yet.
+   */
+  public ByteString newTopic() {
+    return key("topic/");
+  }
+
+  /**
+   * Returns the key that holds the time at which the snapshot interval began, in the source
+   * cluster.
+   */
+  public ByteString snapshotInterval() {
+    return key("interval/");
+  }
+
+  /** Returns the key by which a command asks the sink where its partitions end. */
+  public ByteString drainRequest() {
+    return key("drain/");
+  }
+
+  /** Returns the key that holds the {@link DrainReport} of a partition. */
+  public ByteString drainReport(int partition) {
+    return key("drained/" + partition + "/");
+  }
+
+  /** Returns the key that holds the {@link RoleRecord}. */
+  public ByteString role() {
+    return key("role/");
+  }
+
+  /** Returns the prefix of the role records of all logs. */
+  public static ByteString roles(String prefix) {
+    return new SinkKeys(prefix, "").role();
+  }
+
+  /** Returns the key of the {@link RevisionFloor}. */
+  public ByteString floor() {
+    return key("floor/");
+  }
+
+  /** Returns the key of the {@link RewriteRecord}. */
+  public ByteString rewrite() {
+    return key("rewrite/");
+  }
+
+  /** Returns the key that holds the size of the revisions that rewritten keys have superseded. */
+  public ByteString superseded() {
+    return key("superseded/");
+  }
+
+  private ByteString key(String kind) {
+    return ByteString.copyFromUtf8(prefix + kind + log);
+  }
+
+  /** Returns the stored form of a revision. */
+  public static ByteString revision(long revision) {
+    return ByteString.copyFromUtf8("v1 " + revision);
+  }
+
+  /** Parses a stored revision. Returns 0 for any other value. */
+  public static long parseRevision(ByteString value) {
+    Matcher form = REVISION.matcher(value.toStringUtf8());
+    return form.matches() ? Long.parseLong(form.group(1)) : 0;
+  }
+}

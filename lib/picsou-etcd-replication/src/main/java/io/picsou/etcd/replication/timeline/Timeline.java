@@ -1,0 +1,73 @@
+package io.picsou.etcd.replication.timeline;
+
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A part of a cluster's history in which no source has connected again. A cluster cannot go back in
+ * time without ending its connections, so its two histories continue in different timelines. The
+ * stored form is {@code NUMBER:ID:FIRST:LAST:DIGEST}. Immutable.
+ *
+ * @param number counts from the {@link #firstNumber} of its cluster
+ * @param id is random, because both histories use the next number
+ * @param first the revision that began the timeline
+ * @param last the revision of its latest {@link Anchor}
+ * @param digest the {@link HistoryDigest} up to that revision
+ */
+public record Timeline(long number, int id, long first, long last, int digest) {
+  /** Stands for the revision of the write that stores it, which its writer cannot know. */
+  static final long THIS_REVISION = 0;
+
+  /** The distance between the first numbers of two clusters. */
+  private static final long NUMBERS_PER_CLUSTER = 1_000_000_000;
+
+  private static final Pattern FORMAT =
+      Pattern.compile("([0-9]{1,18}):([0-9a-f]{8}):([0-9]{1,18}):([0-9]{1,18}):([0-9a-f]{8})");
+
+  /** Returns null for any text other than the stored form. */
+  static Timeline parse(String text) {
+    Matcher form = FORMAT.matcher(text);
+    if (!form.matches()) {
+      return null;
+    }
+    return new Timeline(
+        Long.parseLong(form.group(1)),
+        HexFormat.fromHexDigits(form.group(2)),
+        Long.parseLong(form.group(3)),
+        Long.parseLong(form.group(4)),
+        HexFormat.fromHexDigits(form.group(5)));
+  }
+
+  /**
+   * Returns the number of a cluster's first timeline. It is random, so that later numbers still
+   * identify the cluster when that timeline is forgotten.
+   */
+  static long firstNumber(int random) {
+    return Math.floorMod(random, NUMBERS_PER_CLUSTER - 1) * NUMBERS_PER_CLUSTER + 1;
+  }
+
+  /**
+   * Returns whether this timeline is of the same cluster as another one, and more than a distance
+   * later.
+   */
+  boolean follows(Timeline earlier, long distance) {
+    return number - earlier.number > distance && number - earlier.number < NUMBERS_PER_CLUSTER / 2;
+  }
+
+  /** Replaces {@link #THIS_REVISION}. */
+  Timeline writtenAt(long revision) {
+    return new Timeline(
+        number,
+        id,
+        first == THIS_REVISION ? revision : first,
+        last == THIS_REVISION ? revision : last,
+        digest);
+  }
+
+  @Override
+  public String toString() {
+    return String.format(Locale.ROOT, "%d:%08x:%d:%d:%08x", number, id, first, last, digest);
+  }
+}

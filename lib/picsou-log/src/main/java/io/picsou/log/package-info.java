@@ -1,0 +1,5 @@
+/**
+ * Code that the readers and appliers share: {@code ServerSettings} defines their timeouts and
+ * retries, and {@code Backoff} applies them. It is not public API, and may change in any release.
+ */
+package io.picsou.log;

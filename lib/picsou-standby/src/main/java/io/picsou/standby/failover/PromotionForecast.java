@@ -1,0 +1,43 @@
+package io.picsou.standby.failover;
+
+import io.picsou.standby.planner.Checkpoint;
+import io.picsou.standby.promotion.Promotion;
+import io.picsou.standby.promotion.PromotionRefusedException;
+import java.util.List;
+import java.util.Set;
+
+/** Reports before a disaster why the promotion of a standby would be refused. Changes nothing. */
+public final class PromotionForecast {
+  private PromotionForecast() {}
+
+  /**
+   * Returns a paragraph for each objection to a promotion without the primary, by the checks that
+   * the promotion itself makes. A site that has no complete copy gives none.
+   */
+  public static List<String> of(Site standby) throws InterruptedException {
+    Checkpoint checkpoint = new RoleStore(standby).read(null).state().checkpoint();
+    if (checkpoint == null
+        || checkpoint.isIncomplete()
+        || !checkpoint.key().equals(standby.checkpointKey())) {
+      return List.of();
+    }
+    Promotion promotion = new Promotion(Set.of());
+    try {
+      promotion.check(
+          PromotionCheck.standby(
+              standby,
+              checkpoint.key(),
+              checkpoint.position(),
+              checkpoint.revision(),
+              /* sourceRevision= */ 0,
+              checkpoint.revision()));
+      return List.of();
+    } catch (PromotionRefusedException e) {
+      return e.objections().stream()
+          .map(each -> "A promotion of %s would be refused. %s".formatted(standby.name(), each))
+          .toList();
+    } finally {
+      promotion.stopRenewing();
+    }
+  }
+}

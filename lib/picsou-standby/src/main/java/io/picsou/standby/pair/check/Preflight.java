@@ -1,0 +1,136 @@
+package io.picsou.standby.pair.check;
+
+import io.picsou.rsm.RsmException;
+import io.picsou.runner.InvalidConfigurationException;
+import io.picsou.standby.pair.model.ConnectCluster;
+import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.EtcdConnection;
+import io.picsou.standby.pair.model.PairLink;
+import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.rest.RegisteredConnector;
+import io.picsou.transport.config.LinkKeys;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Function;
+
+/** Checks what a link needs of both sides, and changes nothing. Not thread-safe. */
+public final class Preflight {
+  private final Map<Side, ConnectCluster> workers;
+  private final Function<Side, EtcdConnection> etcd;
+  private final Precedents precedents;
+  private final Map<Side, WorkerCheck> checked = new HashMap<>();
+  private final Set<Finding> findings = new LinkedHashSet<>();
+  private boolean unreachable;
+
+  public Preflight(
+      Map<Side, ConnectCluster> workers,
+      Function<Side, EtcdConnection> etcd,
+      Precedents precedents) {
+    this.precedents = precedents;
+    this.etcd = etcd;
+    this.workers = workers;
+  }
+
+  /** Returns the findings so far, without duplicates. */
+  public List<Finding> findings() {
+    return List.copyOf(findings);
+  }
+
+  /** Returns true if a side was unreachable, so that a retry may succeed. */
+  public boolean sawUnreachableSide() {
+    return unreachable;
+  }
+
+  /** Returns the sides whose workers have answered. */
+  public Set<Side> sidesWithWorkers() {
+    return Set.copyOf(checked.keySet());
+  }
+
+  /** Checks one direction. */
+  public void check(PairLink link) throws InterruptedException {
+    link.to().gatewayWarning().map(Finding::warning).ifPresent(findings::add);
+    for (Side side : List.of(link.from(), link.to())) {
+      attempt(() -> checkConnect(link, side));
+      attempt(() -> findings.addAll(EtcdCheck.run(link, side, etcd.apply(side))));
+    }
+    if (!unreachable) {
+      attempt(() -> checkStandby(link));
+    }
+    findings.addAll(LinkEndsCheck.findings(link));
+    findings.addAll(new TlsCheck(link).run());
+    WorkerCheck from = checked.get(link.from());
+    WorkerCheck to = checked.get(link.to());
+    String topic = link.topic(ConnectorRole.ETCD_SOURCE);
+    if (from != null
+        && to != null
+        && from.sharesKafkaWith(to)
+        && topic.equals(link.topic(ConnectorRole.PICSOU_SOURCE))) {
+      findings.add(
+          Finding.error(
+              "both sides use topic %s of the same Kafka cluster. Name four different topics"
+                  .formatted(topic)));
+    }
+  }
+
+  private void checkStandby(PairLink link) throws InterruptedException {
+    try {
+      findings.addAll(new StandbyCheck(link, etcd).beforeFirstCopy());
+    } catch (RsmException e) {
+      findings.add(
+          Finding.unknown(
+              "%s: whether it could be promoted (%s)".formatted(link.to(), e.getMessage())));
+    }
+  }
+
+  private void checkConnect(PairLink link, Side side) throws InterruptedException {
+    ConnectCluster cluster = workers.get(side);
+    // This fails if no worker responds, or the login is wrong.
+    Map<String, RegisteredConnector> registered = cluster.connectors();
+    if (!checked.containsKey(side)) {
+      checked.put(side, new WorkerCheck(side, cluster));
+    }
+    List<Finding> ofWorkers = checked.get(side).findings();
+    findings.addAll(ofWorkers);
+    if (ofWorkers.stream().anyMatch(Finding::isError)) {
+      return;
+    }
+    List<Finding> ofTopics = new ArrayList<>();
+    for (ConnectorRole role : ConnectorRole.values()) {
+      if (link.sideOf(role).equals(side)) {
+        AcceptedSettings accepted = AcceptedSettings.negotiate(cluster, link, role, precedents);
+        List<Finding> ofSettings = new ArrayList<>(accepted.findings(link, role));
+        if (LinkEndsCheck.lacksTls(link)) {
+          // The workers repeat that long message for each end.
+          ofSettings.removeIf(each -> each.text().contains(LinkKeys.CREATE_SECRET));
+        }
+        findings.addAll(ofSettings);
+        if (role.isSource()) {
+          ofTopics.addAll(new TopicCheck(link, role, accepted.settings()).run());
+          String inUse = TopicReplication.topicInUse(link, role, registered.get(link.name(role)));
+          ofTopics.addAll(TopicReplication.of(link, role, accepted.settings(), inUse).findings());
+        }
+      }
+    }
+    findings.addAll(ofTopics);
+  }
+
+  private interface Step {
+    void run() throws InterruptedException;
+  }
+
+  /** A step that fails is a finding, and the others still run. */
+  private void attempt(Step step) throws InterruptedException {
+    try {
+      step.run();
+    } catch (RsmException e) {
+      findings.add(Finding.error(e.getMessage()));
+      unreachable |= e.retriable();
+    } catch (InvalidConfigurationException e) {
+      findings.add(Finding.error(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,172 @@
+package io.picsou.connect.source.records;
+
+import io.picsou.common.connect.RecordSettings;
+import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.EntryCodec;
+import io.picsou.core.entry.EntryHeaders;
+import io.picsou.core.entry.Frame;
+import io.picsou.core.entry.Frames;
+import io.picsou.core.entry.Header;
+import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.etcd.replication.history.LogActivity;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.connect.data.Schema;
+import org.apache.kafka.connect.header.ConnectHeaders;
+import org.apache.kafka.connect.source.SourceRecord;
+
+/**
+ * Converts entries to records, individually or packed, in the format that {@link EntryHeaders}
+ * describes. Only the worker's thread uses this class.
+ */
+public final class RecordEncoder {
+  /** The maximum size of a packed record. It is well below Kafka's default limit of 1 MiB. */
+  public static final int PACKED_BYTES = 512_000;
+
+  private static final int NOT_PACKED = 0;
+
+  /** Provides the source offsets of records. */
+  @FunctionalInterface
+  public interface Offsets {
+    /**
+     * Returns the offset from which to resume after a record. It is called once per record, in
+     * order.
+     *
+     * @param last the sequence number of the record's last entry
+     * @param bytes the encoded size of its entries
+     */
+    Map<String, ?> after(long last, long bytes);
+  }
+
+  private final String topic;
+
+  /** The maximum size of a packed record, or {@link #NOT_PACKED}. */
+  private final int packedBytes;
+
+  private final LogActivity activity = new LogActivity();
+
+  /** Each replica's copy of the log is one partition, so its records keep their order. */
+  private final int partition;
+
+  /** The headers that all records share. Each header is immutable. */
+  private final ConnectHeaders commonHeaders = new ConnectHeaders();
+
+  /** Whether the records may carry a fingerprint. */
+  private final boolean identifiesLog;
+
+  private LogFingerprint fingerprint = LogFingerprint.UNKNOWN;
+
+  private final OffsetLink offsetLink;
+  private final Map<String, String> sourcePartition;
+
+  /**
+   * @param maxPackedBytes the size limit for a packed record, if the configuration enables packing
+   */
+  public RecordEncoder(AbstractConfig config, String rsm, int replica, int maxPackedBytes) {
+    this.topic = config.getString(RecordSettings.TOPIC);
+    this.partition = replica;
+
+    this.offsetLink = OffsetLink.of(config);
+    EntryHeaders.rsm(rsm).forEach(commonHeaders::addString);
+    String link = RecordSettings.linkHeader(config.getString(RecordSettings.LINK_ID));
+    if (link != null) {
+      commonHeaders.addString(RecordSettings.LINK_HEADER, link);
+    }
+    this.identifiesLog = !RecordSettings.hasTransformations(config.originals());
+    this.sourcePartition = OffsetFormat.partition(rsm, replica);
+    this.packedBytes = config.getBoolean(RecordSettings.PACKED) ? maxPackedBytes : NOT_PACKED;
+  }
+
+  /**
+   * Converts a frame to records.
+   *
+   * @param before the previous entry in this replica's log. If there is a gap after it, the first
+   *     record gets a gap header
+   */
+  public List<SourceRecord> encode(Frame frame, long before, Offsets offsets) {
+    activity.add(frame, System.nanoTime());
+    boolean packed = packedBytes != NOT_PACKED;
+    List<SourceRecord> records = new ArrayList<>(packed ? 1 : frame.count());
+    for (Frame part : packed ? Frames.parts(frame, packedBytes) : List.of(frame)) {
+      if (packed && part.count() > 1) {
+        records.add(pack(part, offsets.after(part.last(), part.sizeBytes())));
+        continue;
+      }
+      for (Entry entry : part.entries()) {
+        long bytes = EntryCodec.encodedBytes(entry);
+        records.add(encode(entry, offsets.after(entry.sequence(), bytes)));
+      }
+    }
+    if (frame.first() > before + 1) {
+      records.get(0).headers().addString(EntryHeaders.GAP, Long.toString(before));
+    }
+    return records;
+  }
+
+  /** Sets the fingerprint of the following records. */
+  public void identifyLog(LogFingerprint grown) {
+    if (identifiesLog && !grown.equals(fingerprint)) {
+      fingerprint = grown;
+      commonHeaders.remove(LogFingerprint.HEADER);
+      commonHeaders.addString(LogFingerprint.HEADER, grown.toString());
+    }
+  }
+
+  /** See {@link LogActivity#lastActive}. */
+  public long lastActive() {
+    return activity.lastActive();
+  }
+
+  /** Converts one entry to a record. */
+  public SourceRecord encode(Entry entry, Map<String, ?> sourceOffset) {
+    ConnectHeaders headers = headers(EntryHeaders.SEQUENCE, entry.sequence());
+    for (Header header : entry.headers()) {
+      headers.addString(EntryHeaders.OWN + header.name(), EntryHeaders.toText(header.value()));
+    }
+    return record(entry.key(), entry.payload(), headers, sourceOffset);
+  }
+
+  private SourceRecord pack(Frame entries, Map<String, ?> sourceOffset) {
+    return record(null, value(entries), headers(EntryHeaders.FRAME, entries.last()), sourceOffset);
+  }
+
+  /**
+   * Connect accepts only whole arrays. A frame from a link fills its array unless it was sliced.
+   */
+  // The array is used only if the buffer covers all of it.
+  @SuppressWarnings("ByteBufferBackingArray")
+  private static byte[] value(Frame entries) {
+    ByteBuffer bytes = entries.sharedBytes();
+    if (bytes.hasArray() && bytes.array().length == bytes.remaining()) {
+      return bytes.array();
+    }
+    byte[] copy = new byte[bytes.remaining()];
+    bytes.get(copy);
+    return copy;
+  }
+
+  private ConnectHeaders headers(String name, long sequence) {
+    ConnectHeaders headers = new ConnectHeaders();
+    headers.addString(name, Long.toString(sequence));
+    commonHeaders.forEach(headers::add);
+    return headers;
+  }
+
+  private SourceRecord record(
+      byte[] key, byte[] value, ConnectHeaders headers, Map<String, ?> sourceOffset) {
+    return new SourceRecord(
+        sourcePartition,
+        offsetLink.addTo(sourceOffset),
+        topic,
+        partition,
+        Schema.OPTIONAL_BYTES_SCHEMA,
+        key,
+        Schema.OPTIONAL_BYTES_SCHEMA,
+        value,
+        null,
+        headers);
+  }
+}

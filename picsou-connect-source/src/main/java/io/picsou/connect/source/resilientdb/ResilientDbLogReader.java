@@ -1,0 +1,313 @@
+package io.picsou.connect.source.resilientdb;
+
+import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.Frame;
+import io.picsou.log.Backoff;
+import io.picsou.rsm.CommittedLogReader;
+import io.picsou.rsm.LogPosition;
+import io.picsou.rsm.RsmException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the batches that a ResilientDB cluster has committed: entry k is the batch that the cluster
+ * gave the number k, its payload the batch as a proxy signed it.
+ */
+final class ResilientDbLogReader implements CommittedLogReader {
+  private static final Logger LOG = LoggerFactory.getLogger(ResilientDbLogReader.class);
+
+  /** The time between two checks of a replica that has not reached the anchor. */
+  private static final long ORIGIN_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Batches commit out of order, so the peers' logs are opened only for a gap that lasts. */
+  private static final long PEER_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  private final BatchSource source;
+
+  /** Null unless the source is a log. */
+  private final PeerLogs peers;
+
+  private final Backoff backoff;
+  private final long pollNanos;
+  private final long stallNanos;
+  private final CountDownLatch closed = new CountDownLatch(1);
+  private final Deque<Accepted> ready = new ArrayDeque<>();
+
+  /** The batches of the frame that was returned last. */
+  private List<Accepted> returned = List.of();
+
+  private History history;
+  private long resumeNanos = System.nanoTime();
+  private long progressNanos = resumeNanos;
+  private long originCheckNanos = resumeNanos;
+
+  /** The batch that the source lacks although it has a later one, or 0, and since when. */
+  private long gap;
+
+  private long gapNanos;
+  private boolean readingPeers;
+
+  /**
+   * Whether the current stall was logged. One warning is enough, because the cluster may just be
+   * idle.
+   */
+  private boolean warned;
+
+  private String outage;
+
+  /** A batch, and the history that ends with it. */
+  private record Accepted(Batch batch, History history) {}
+
+  ResilientDbLogReader(ResilientDbConfig config, LogPosition after) {
+    this.history = History.at(after);
+    this.source = config.open();
+    this.peers = config.openPeers();
+    this.backoff = config.backoff();
+    this.pollNanos = config.pollInterval().toNanos();
+    this.stallNanos = config.stallTimeout().toNanos();
+  }
+
+  @Override
+  public Frame read(int maxBytes, Duration timeout) throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    while (ready.isEmpty() && closed.getCount() > 0) {
+      long now = System.nanoTime();
+      long pause = resumeNanos - now;
+      if (pause > 0) {
+        long left = Math.max(0, deadline - now);
+        closed.await(Math.min(pause, left), TimeUnit.NANOSECONDS);
+        if (pause >= left) {
+          return null;
+        }
+      } else {
+        fetch();
+      }
+    }
+    return ready.isEmpty() ? null : take(maxBytes);
+  }
+
+  private void fetch() {
+    try {
+      List<Batch> run = source.from(history.start(), history.next());
+      long missing = history.start() + run.size();
+      verifyHistory(run, missing);
+      List<Batch> unread = history.unread(run);
+      if (unread.isEmpty()) {
+        unread = closeGap(missing);
+      } else {
+        releasePeers();
+      }
+      backoff.succeeded();
+      if (unread.isEmpty()) {
+        awaitBatch(missing);
+      } else {
+        accept(unread);
+      }
+    } catch (IOException e) {
+      gap = 0;
+      failed(e);
+    }
+  }
+
+  /**
+   * Fails if the source has another history. The anchor decides that. Without it, a replica that is
+   * recovering and one of a new cluster differ only in their oldest batches.
+   */
+  private void verifyHistory(List<Batch> run, long missing) throws IOException {
+    Batch conflict = history.firstConflict(run);
+    if (conflict != null) {
+      throw otherHistory(conflict.sequence());
+    }
+    long now = System.nanoTime();
+    boolean due = missing > history.next() || now - originCheckNanos >= 0;
+    if (!due || history.last() == 0) {
+      return;
+    }
+    BatchId origin = history.origin();
+    if (origin == null && missing >= history.next()) {
+      originCheckNanos = now + ORIGIN_CHECK_NANOS;
+      BatchId oldest = source.oldestFrom(1);
+      if (oldest != null && oldest.sequence() <= history.last()) {
+        history = history.withOrigin(oldest);
+      }
+    } else if (origin != null && (run.isEmpty() || !history.hasUniqueAnchor())) {
+      originCheckNanos = now + ORIGIN_CHECK_NANOS;
+      BatchId found = source.oldestFrom(origin.sequence());
+      if (found != null && found.sequence() == origin.sequence() && !found.equals(origin)) {
+        throw otherHistory(origin.sequence());
+      }
+    }
+  }
+
+  private RsmException otherHistory(long sequence) {
+    return RsmException.fatal(
+        ("%s has a different batch %d than this log: the cluster was recreated, has lost its"
+                + " batches in a restart, or is another cluster. Read a replica of the old"
+                + " cluster, or start a new log with another rsm.id.")
+            .formatted(source, sequence));
+  }
+
+  /**
+   * Returns the batches that the peers' logs have for a gap in the source, if there is one.
+   *
+   * @throws RsmException if the gap has lasted for the stall timeout
+   */
+  private List<Batch> closeGap(long missing) throws IOException {
+    long later = source.laterThan(missing);
+    long now = System.nanoTime();
+    if (later == 0) {
+      gap = 0;
+      releasePeers();
+      return List.of();
+    }
+    if (gap != missing) {
+      gap = missing;
+      gapNanos = now;
+    }
+    long age = now - gapNanos;
+    if (peers != null && (readingPeers || age >= Math.min(stallNanos, PEER_DELAY_NANOS))) {
+      List<Batch> found = peers.after(history);
+      if (!found.isEmpty()) {
+        LOG.info(
+            "{} has a gap; reading batches {} to {} from the logs of its peers",
+            source,
+            history.next(),
+            history.last() + found.size());
+        readingPeers = true;
+        return found;
+      }
+    }
+    if (age >= stallNanos && closed.getCount() > 0) {
+      throw RsmException.fatal(
+          "%s lacks batch %d, but has a later one. %s"
+              .formatted(
+                  source,
+                  missing,
+                  peers == null
+                      ? "Restart the replica, so that it recovers its batches, and then the task."
+                      : peers.remedy(history.start(), Math.max(later, history.next()))));
+    }
+    return List.of();
+  }
+
+  private void releasePeers() {
+    readingPeers = false;
+    if (peers != null) {
+      peers.release();
+    }
+  }
+
+  /**
+   * Queues intact batches. A damaged batch is reported only after those before it have been
+   * returned.
+   */
+  private void accept(List<Batch> batches) {
+    for (Batch batch : batches) {
+      if (!batch.isIntact()) {
+        break;
+      }
+      history = history.append(batch.id());
+      ready.add(new Accepted(batch, history));
+    }
+    if (ready.isEmpty()) {
+      throw RsmException.fatal(
+          "%s returned a wrong batch %d: its content does not match its hash. Repair the replica."
+              .formatted(source, history.next()));
+    }
+    progressNanos = System.nanoTime();
+    gap = 0;
+    warned = false;
+    outage = null;
+  }
+
+  /** A stall is not an error, because the cluster may be idle, or the replica may be recovering. */
+  private void awaitBatch(long missing) {
+    long now = System.nanoTime();
+    resumeNanos = now + pollNanos;
+    if (missing < history.next()) {
+      outage =
+          ("%s lacks batch %d, which was read before. The source waits for the replica to recover"
+                  + " it. If the cluster was recreated, start a new log with another rsm.id")
+              .formatted(source, missing);
+    } else if (gap != 0 && now - gapNanos >= PEER_DELAY_NANOS) {
+      outage = "%s lacks batch %d, but has a later one".formatted(source, missing);
+    } else {
+      outage = null;
+    }
+    if (warned || now - progressNanos < stallNanos) {
+      return;
+    }
+    warned = true;
+    if (outage != null) {
+      LOG.warn("{}", outage);
+    } else {
+      LOG.warn(
+          "{} has not returned batch {} for {} ms. That is normal on an idle cluster. Otherwise"
+              + " check that the replica executes batches, and the resilientdb.* settings",
+          source,
+          missing,
+          TimeUnit.NANOSECONDS.toMillis(stallNanos));
+    }
+  }
+
+  private void failed(IOException e) {
+    if (closed.getCount() == 0) {
+      return;
+    }
+    outage = source + " cannot be read: " + e;
+    long now = System.nanoTime();
+    resumeNanos = now + backoff.failed(now);
+    LOG.info("{}; retrying", outage);
+    if (backoff.exhausted(now)) {
+      backoff.succeeded();
+      throw new RsmException(
+          ("%s could not be read for %d ms, last error: %s. Check the resilientdb.* settings"
+                  + " and that the replica is running.")
+              .formatted(source, backoff.limit().toMillis(), e),
+          true,
+          e);
+    }
+  }
+
+  private Frame take(int maxBytes) {
+    List<Accepted> run = new ArrayList<>();
+    List<Entry> entries = new ArrayList<>();
+    long bytes = 0;
+    while (!ready.isEmpty() && (run.isEmpty() || bytes < maxBytes)) {
+      Accepted next = ready.removeFirst();
+      bytes += next.batch().data().length;
+      run.add(next);
+      entries.add(Entry.of(next.batch().sequence(), next.batch().data()));
+    }
+    returned = run;
+    return Frame.of(entries);
+  }
+
+  @Override
+  public String outage() {
+    return outage;
+  }
+
+  @Override
+  public Map<String, String> marks(long sequence) {
+    return returned.get((int) (sequence - returned.get(0).batch().sequence())).history().marks();
+  }
+
+  @Override
+  public void close() {
+    closed.countDown();
+    source.close();
+    if (peers != null) {
+      peers.close();
+    }
+  }
+}

@@ -1,2 +1,0 @@
-/** The data that the benchmarks replicate: random bytes, or a recorded Kubernetes history. */
-package io.picsou.bench.workload;

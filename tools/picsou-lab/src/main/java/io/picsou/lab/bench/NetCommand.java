@@ -1,0 +1,115 @@
+package io.picsou.lab.bench;
+
+import com.fasterxml.jackson.databind.SerializationFeature;
+import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.picsou.lab.bench.net.NetworkMeasurement;
+import io.picsou.lab.bench.net.NetworkMeter;
+import io.picsou.lab.bench.net.NetworkShape;
+import io.picsou.lab.bench.net.ShapedNetwork;
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.ExitCode;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.Spec;
+
+/**
+ * {@code picsou bench net}: measures how closely a shaped network matches its limits on this
+ * machine.
+ */
+@Command(
+    name = "net",
+    description = {
+      "Builds a shaped network, measures it, and removes it.",
+      "Each host is a network namespace of its own, in two regions A and B. Linux only, as root."
+    })
+final class NetCommand implements Callable<Integer> {
+  @Option(
+      names = "--hosts",
+      paramLabel = "N",
+      defaultValue = "4",
+      description = "Number of hosts in each region. Default: ${DEFAULT-VALUE}")
+  private int hosts;
+
+  @Option(
+      names = "--nic-mbit",
+      paramLabel = "N",
+      defaultValue = "0",
+      description = "Bandwidth of each host in each direction, in Mbit/s. Default: no limit")
+  private int nicMbit;
+
+  @Option(
+      names = "--pair-mbit",
+      paramLabel = "N",
+      defaultValue = "0",
+      description =
+          "Bandwidth from one host to one host in the other region, in Mbit/s. Default: no"
+              + " limit")
+  private double pairMbit;
+
+  @Option(
+      names = "--line-mbit",
+      paramLabel = "N",
+      description =
+          "Bandwidth of one line that all traffic between the regions shares, in Mbit/s. Default: no limit")
+  private double lineMbit;
+
+  @Option(
+      names = "--rtt-ms",
+      paramLabel = "N",
+      defaultValue = "0",
+      description = "Round-trip time between the regions, in ms. Default: ${DEFAULT-VALUE}")
+  private int rttMillis;
+
+  @Mixin private TcpArguments tcp = new TcpArguments();
+
+  @Option(names = "--json", description = "Print the results as JSON.")
+  private boolean json;
+
+  @Spec private CommandSpec spec;
+
+  /** The JSON output: the requested limits and the measured values. */
+  record Report(NetworkShape shape, NetworkMeasurement measured) {}
+
+  @Override
+  public Integer call() throws IOException {
+    NetworkShape shape = shape();
+    NetworkMeasurement measured;
+    try (ShapedNetwork network = ShapedNetwork.build(shape)) {
+      measured = NetworkMeter.measure(network);
+    }
+    PrintWriter out = spec.commandLine().getOut();
+    if (json) {
+      JsonMapper mapper = JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
+      out.println(mapper.writeValueAsString(new Report(shape, measured)));
+    } else {
+      NetText.print(shape, measured, out);
+    }
+    out.flush();
+    return ExitCode.OK;
+  }
+
+  private NetworkShape shape() {
+    try {
+      return new NetworkShape(
+          List.of(names("a"), names("b")),
+          nicMbit,
+          pairMbit,
+          lineMbit,
+          rttMillis,
+          tcp.conditions());
+    } catch (IllegalArgumentException e) {
+      throw new ParameterException(spec.commandLine(), e.getMessage());
+    }
+  }
+
+  private List<String> names(String region) {
+    return IntStream.range(0, hosts).mapToObj(i -> region + i).toList();
+  }
+}

@@ -1,0 +1,29 @@
+package io.picsou.lab.bench.compare;
+
+import java.io.IOException;
+import java.nio.file.Path;
+
+/**
+ * A system under test. It only decides which replicas and servers run. Timing, sampling and
+ * verification are the same for all systems.
+ */
+interface Contender {
+  String name();
+
+  Guarantee guarantee();
+
+  /**
+   * Returns how many copies of an entry the receivers need in total, by which the ceiling is
+   * divided.
+   */
+  int copies(ClusterOptions clusters);
+
+  /**
+   * Prepares one run, with new ports and topics.
+   *
+   * @param rsms the source and the target of the entries
+   * @param directory for the run's files; the caller deletes it afterwards
+   */
+  Deployment deploy(CompareOptions options, Sites sites, RsmPair rsms, Path directory)
+      throws IOException, InterruptedException;
+}

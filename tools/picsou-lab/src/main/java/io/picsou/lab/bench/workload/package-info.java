@@ -1,0 +1,2 @@
+/** The data that the benchmarks replicate: random bytes, or a recorded Kubernetes history. */
+package io.picsou.lab.bench.workload;

@@ -1,0 +1,123 @@
+package io.picsou.lab.bench;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.MatchResult;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Checks the chart, the table of claims, the README's results, and the releases and CPUs of all
+ * tables against the committed results.
+ */
+class PublishedResultsTest {
+  private static final Path DOCS = Path.of("..", "..", "docs");
+  private static final Path RESULTS = DOCS.resolve("results");
+  private static final Pattern CLAIMS = Pattern.compile("(?m)^\\| Claim \\|.*\n(\\|.*\n)*");
+  private static final Pattern TABLE = Pattern.compile("(?m)^(\\|.*\n)+");
+  private static final Pattern RAW_RESULT = Pattern.compile("\\(results/([a-z0-9-]+)\\.txt\\)");
+  private static final Pattern STATED_RELEASE = Pattern.compile("release (\\d+\\.\\d+\\.\\d+)");
+  private static final Pattern README_RESULTS =
+      Pattern.compile("(?m)(?<=^## Results\n\n).*\n\n(\\|.*\n)+");
+
+  @Test
+  void eachTableHasTheResultsOfOneRelease() throws IOException {
+    String page = Files.readString(DOCS.resolve("benchmarks.md"));
+    // The table before this heading has only definitions.
+    assertOneReleasePerTable(page.substring(page.indexOf("## The paper's claims")), RESULTS);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "release 2.0.0, [a](results/old.txt) [b](results/new.txt), the release of old",
+    "release 1.0.0, [b](results/new.txt), the release of new",
+    "release 2.0.0, [b](results/new.txt) release 1.0.0, the stated releases",
+    "some build, [b](results/new.txt), the stated releases",
+    "release 2.0.0 on CPU B, [d](results/model.txt), the CPU model of model",
+    "release 2.0.0, 42, the links to raw results",
+    "release 2.0.0, [c](results/dirty.txt), the committed build of dirty"
+  })
+  void aTableWithAWrongCaptionIsRefused(
+      String caption, String cell, String error, @TempDir Path results) throws IOException {
+    Files.writeString(results.resolve("old.txt"), "picsou 1.0.0+0a; 2 CPUs");
+    Files.writeString(results.resolve("new.txt"), "picsou 2.0.0+0b; 2 CPUs");
+    Files.writeString(results.resolve("dirty.txt"), "picsou 2.0.0+0b.dirty; 2 CPUs");
+    Files.writeString(results.resolve("model.txt"), "picsou 2.0.0+0b; 2 CPUs (CPU A); today");
+    String page = "## Rates\n\n" + caption + "\n\n| " + cell + " |\n";
+
+    assertThatThrownBy(() -> assertOneReleasePerTable(page, results)).hasMessageContaining(error);
+  }
+
+  @Test
+  void theChartShowsTheCommittedResults() throws IOException {
+    assertContent(DOCS.resolve("images/sizes.svg"), SizesChart.draw(RESULTS));
+  }
+
+  @Test
+  void theClaimsAreJudgedByTheCommittedResults() throws IOException {
+    assertSection(DOCS.resolve("benchmarks.md"), CLAIMS, ClaimsTable.of(RESULTS));
+  }
+
+  @Test
+  void theReadmeShowsTheCommittedResults() throws IOException {
+    Path readme = DOCS.resolveSibling("README.md");
+    List<String> rows = ClaimsTable.of(RESULTS).lines().skip(2).toList();
+    long holding = rows.stream().filter(row -> row.endsWith("| Yes |")).count();
+
+    assertSection(readme, README_RESULTS, ReadmeResults.of(RESULTS));
+    assertSection(
+        readme,
+        Pattern.compile("\\d+ of \\d+ checks hold"),
+        "%d of %d checks hold".formatted(holding, rows.size()));
+  }
+
+  /**
+   * A table, or the paragraph before it, must state one release, link its raw results, and name
+   * their CPUs.
+   */
+  private static void assertOneReleasePerTable(String page, Path results) throws IOException {
+    assertThat(page).containsPattern(TABLE);
+    for (MatchResult table : TABLE.matcher(page).results().toList()) {
+      int caption = page.substring(0, table.start()).stripTrailing().lastIndexOf("\n\n");
+      String text = page.substring(caption, table.end());
+      List<String> stated = find(STATED_RELEASE, text);
+      assertThat(stated).as("the stated releases in %s", text).hasSize(1);
+      List<String> names = find(RAW_RESULT, text);
+      assertThat(names).as("the links to raw results in %s", text).isNotEmpty();
+      for (String name : names) {
+        RawResult result = RawResult.read(results, name);
+        assertThat(result.release()).as("the release of %s", name).isEqualTo(stated.get(0));
+        result
+            .cpuModel()
+            .ifPresent(model -> assertThat(text).as("the CPU model of %s", name).contains(model));
+      }
+    }
+  }
+
+  private static List<String> find(Pattern pattern, String text) {
+    return pattern.matcher(text).results().map(match -> match.group(1)).distinct().toList();
+  }
+
+  private static void assertSection(Path page, Pattern section, String expected)
+      throws IOException {
+    String text = Files.readString(page);
+    assertThat(text).containsPattern(section);
+    assertContent(page, section.matcher(text).replaceFirst(Matcher.quoteReplacement(expected)));
+  }
+
+  private static void assertContent(Path file, String expected) throws IOException {
+    if (Boolean.getBoolean("picsou.docs.write")) {
+      Files.writeString(file, expected);
+    }
+    assertThat(Files.readString(file)).as("%s; run make docs", file).isEqualTo(expected);
+  }
+}
