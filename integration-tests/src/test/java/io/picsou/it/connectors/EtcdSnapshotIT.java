@@ -3,7 +3,7 @@ package io.picsou.it.connectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.picsou.common.connect.Placement;
+import io.picsou.common.connect.TaskHost;
 import io.picsou.connect.sink.EtcdSinkTask;
 import io.picsou.connect.source.EtcdSourceTask;
 import io.picsou.etcd.client.EtcdClient;
@@ -46,7 +46,7 @@ class EtcdSnapshotIT {
       source.compact(source.revision());
       EtcdSourceTask sourceTask = new EtcdSourceTask();
       sourceTask.initialize(new TaskContexts.Source());
-      sourceTask.start(Placement.embedded(settings(a, Map.of("topic", "a"))));
+      sourceTask.start(TaskHost.embedded(settings(a, Map.of("topic", "a"))));
       EtcdSinkTask sinkTask = new EtcdSinkTask();
       sinkTask.initialize(new TaskContexts.Sink(TOPIC));
       sinkTask.start(settings(b, Map.of("topics", "a")));

@@ -3,7 +3,7 @@ package io.picsou.it.connectors;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import io.picsou.common.connect.Placement;
+import io.picsou.common.connect.TaskHost;
 import io.picsou.common.local.LocalPorts;
 import io.picsou.connect.sink.PicsouSinkTask;
 import io.picsou.connect.source.PicsouSourceTask;
@@ -47,7 +47,7 @@ class LinkTasksIT {
     for (int i = 0; i < 3; i++) {
       PicsouSourceTask receiver = new PicsouSourceTask();
       receiver.initialize(new TaskContexts.Source());
-      receiver.start(Placement.embedded(settings(i, addresses, "topic", "b")));
+      receiver.start(TaskHost.embedded(settings(i, addresses, "topic", "b")));
       receivers.add(receiver);
       delivered.add(new ArrayList<>());
     }

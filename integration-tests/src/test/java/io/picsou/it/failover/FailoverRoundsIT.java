@@ -8,8 +8,8 @@ import io.picsou.it.fixtures.ConnectProcess;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
 import io.picsou.rsm.RsmException;
+import io.picsou.standby.failover.ClusterAccess;
 import io.picsou.standby.mirror.Mirror;
-import io.picsou.standby.mirror.MirrorEnd;
 import io.picsou.standby.mirror.MirrorOptions;
 import io.picsou.standby.mirror.MirrorSettings;
 import java.io.IOException;
@@ -157,8 +157,8 @@ class FailoverRoundsIT {
       }
     }
 
-    private MirrorEnd end(int side) {
-      return new MirrorEnd(Map.of(EtcdConfig.ENDPOINTS, at(side)), Map.of());
+    private ClusterAccess end(int side) {
+      return new ClusterAccess(Map.of(EtcdConfig.ENDPOINTS, at(side)), Map.of());
     }
 
     @Override

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.picsou.cli.Picsou;
-import io.picsou.common.connect.Placement;
+import io.picsou.common.connect.TaskHost;
 import io.picsou.connect.sink.EtcdSinkTask;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.replication.records.SinkKeys;
@@ -52,7 +52,7 @@ final class Tasks {
     Source(SourceTask task, Map<String, String> settings, Map<String, Object> offset) {
       this.task = task;
       task.initialize(new TaskContexts.Source(offset));
-      task.start(Placement.embedded(with(settings, "topic", TOPIC)));
+      task.start(TaskHost.embedded(with(settings, "topic", TOPIC)));
     }
 
     /** Polls until the task has returned a matching record, and returns all records so far. */

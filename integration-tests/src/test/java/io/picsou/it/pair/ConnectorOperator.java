@@ -7,7 +7,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.google.common.collect.Sets;
 import io.picsou.it.fixtures.ConnectProcess;
 import io.picsou.standby.pair.model.ConnectCluster;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.progress.ProgressOutput;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import io.picsou.standby.pair.rest.RestSecurity;
@@ -40,7 +40,7 @@ final class ConnectorOperator implements AutoCloseable {
 
     this.worker =
         new ConnectCluster(
-            new Side("worker", Map.of("workers", process.address())),
+            new PairSide("worker", Map.of("workers", process.address())),
             new RestSecurity(null, null, null, null),
             ProgressOutput.silent());
     this.rounds = timer.scheduleWithFixedDelay(this::reconcile, 2, 2, TimeUnit.SECONDS);

@@ -104,7 +104,7 @@ public final class ProducerSettings {
    *
    * @throws ConfigException if no source is configured
    */
-  public LogSource source() {
+  public LogOpener source() {
     return SourceSettings.source(config);
   }
 

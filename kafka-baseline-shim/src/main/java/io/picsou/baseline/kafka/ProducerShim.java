@@ -62,7 +62,7 @@ public final class ProducerShim implements AutoCloseable {
    * @throws ShimException if Kafka does not respond in time, or the topic does not match the
    *     settings or the log
    */
-  public static ProducerShim start(ProducerSettings settings, LogSource source)
+  public static ProducerShim start(ProducerSettings settings, LogOpener source)
       throws InterruptedException {
     CommonSettings common = settings.common();
     int maxMessage = Topics.prepare(common).orElse(Integer.MAX_VALUE);
@@ -109,7 +109,7 @@ public final class ProducerShim implements AutoCloseable {
     }
   }
 
-  private static void requireSameLog(LogSource source, ByteBuffer published, String topic)
+  private static void requireSameLog(LogOpener source, ByteBuffer published, String topic)
       throws InterruptedException {
     long sequence = EntryCodec.sequenceAt(published, 0);
     try (CommittedLogReader reader = source.open(sequence - 1)) {
@@ -129,7 +129,7 @@ public final class ProducerShim implements AutoCloseable {
       Map<Integer, Optional<ByteBuffer>> last = new HashMap<>();
       for (TopicPartition each : common.partitionsOf(replica)) {
         last.put(
-            each.partition(), PartitionEnd.lastEntry(consumer, each, common.unreachableTimeout()));
+            each.partition(), PublishedEnd.lastEntry(consumer, each, common.unreachableTimeout()));
       }
       return last;
     } catch (TimeoutException e) {

@@ -82,7 +82,7 @@ final class SourceSettings {
             "The last entry of the log; endless by default.");
   }
 
-  static LogSource source(AbstractConfig config) {
+  static LogOpener source(AbstractConfig config) {
     return switch (config.getString(SOURCE)) {
       case FILE -> file(config);
       case ETCD -> after -> EtcdLogReader.open(new EtcdConfig(config), EtcdOffset.after(after));
@@ -93,7 +93,7 @@ final class SourceSettings {
     };
   }
 
-  private static LogSource file(AbstractConfig config) {
+  private static LogOpener file(AbstractConfig config) {
     FileConfig.checkReader(config);
     FileConfig file = new FileConfig(config);
     if (config.getString(FileConfig.FORMAT).equals("records")) {

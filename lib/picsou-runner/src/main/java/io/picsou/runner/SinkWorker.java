@@ -1,7 +1,7 @@
 package io.picsou.runner;
 
 import io.picsou.common.connect.LinkTask;
-import io.picsou.common.connect.Placement;
+import io.picsou.common.connect.TaskHost;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -50,7 +50,7 @@ final class SinkWorker extends Worker {
       BiConsumer<String, Throwable> onFailure) {
     super(plugin.name(), onFailure);
     this.task = plugin.task();
-    this.taskSettings = Placement.embedded(plugin.taskSettings());
+    this.taskSettings = TaskHost.embedded(plugin.taskSettings());
     this.commitNanos = commitInterval.toNanos();
     this.onConfirmed = onConfirmed;
     this.timer = timer;

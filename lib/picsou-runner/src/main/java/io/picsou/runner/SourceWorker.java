@@ -1,9 +1,9 @@
 package io.picsou.runner;
 
-import io.picsou.common.connect.Placement;
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.common.connect.RsmReplicas;
 import io.picsou.common.connect.SourceHealth;
+import io.picsou.common.connect.TaskHost;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -67,7 +67,7 @@ final class SourceWorker extends Worker implements Replay.Source {
       BiConsumer<String, Throwable> onFailure) {
     super(plugin.name(), onFailure);
     this.task = plugin.task();
-    this.taskSettings = new HashMap<>(Placement.embedded(plugin.taskSettings()));
+    this.taskSettings = new HashMap<>(TaskHost.embedded(plugin.taskSettings()));
     this.canPack = plugin.connector().config().names().contains(RecordSettings.PACKED);
     this.topics = topics;
     this.offsets = offsets;

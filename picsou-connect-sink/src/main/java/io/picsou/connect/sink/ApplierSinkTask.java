@@ -2,9 +2,9 @@ package io.picsou.connect.sink;
 
 import io.picsou.common.connect.ConnectorSettings;
 import io.picsou.common.connect.FailureCode;
-import io.picsou.common.connect.Placement;
 import io.picsou.common.connect.RsmSettings;
 import io.picsou.common.connect.TaskErrors;
+import io.picsou.common.connect.TaskHost;
 import io.picsou.common.metrics.PositionMetrics;
 import io.picsou.connect.sink.apply.FailureThrottle;
 import io.picsou.connect.sink.apply.GapPolicy;
@@ -224,7 +224,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   @Override
   public final void start(Map<String, String> props) {
     config = settings.parse(props);
-    isEmbedded = Placement.isEmbedded(props);
+    isEmbedded = TaskHost.isEmbedded(props);
     gaps = newGapPolicy();
     startReading(props, config.getString(RsmSettings.ID));
     prepare(config, decoder.rsm());

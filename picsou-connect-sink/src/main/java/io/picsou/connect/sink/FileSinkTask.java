@@ -1,6 +1,6 @@
 package io.picsou.connect.sink;
 
-import io.picsou.common.connect.Placement;
+import io.picsou.common.connect.TaskHost;
 import io.picsou.connect.sink.apply.MisplacedCopy;
 import io.picsou.connect.sink.apply.RepairGuard;
 import io.picsou.rsm.EntryApplier;
@@ -72,7 +72,7 @@ public final class FileSinkTask extends ApplierSinkTask {
       return Optional.of("See docs/connectors/log-format.md#repairing-a-copy");
     }
     return failure.retriable() && failure.getCause() instanceof FileSystemException
-        ? Optional.of("Its directory must exist and be writable. " + Placement.RULE)
+        ? Optional.of("Its directory must exist and be writable. " + TaskHost.RULE)
         : super.remedyWhileWaiting(failure);
   }
 

@@ -2,8 +2,8 @@ package io.picsou.connect.sink;
 
 import io.picsou.common.connect.FailureCode;
 import io.picsou.common.connect.LinkTask;
-import io.picsou.common.connect.Placement;
 import io.picsou.common.connect.TaskErrors;
+import io.picsou.common.connect.TaskHost;
 import io.picsou.common.metrics.MetricRegistration;
 import io.picsou.common.metrics.PositionMetrics;
 import io.picsou.common.metrics.WorkerMetrics;
@@ -120,7 +120,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
     link = PicsouSinkConnector.link(config);
     quorum = PicsouSinkConnector.ackQuorum(config);
     stallTimeout = PicsouSinkConnector.stallTimeout(config);
-    isEmbedded = Placement.isEmbedded(props);
+    isEmbedded = TaskHost.isEmbedded(props);
     startReading(props, link.link().sending().id());
   }
 

@@ -1,9 +1,9 @@
 package io.picsou.connect.sink;
 
-import io.picsou.common.connect.Placement;
 import io.picsou.common.connect.PluginVersion;
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.common.connect.TaskErrors;
+import io.picsou.common.connect.TaskHost;
 import io.picsou.common.metrics.MetricRegistration;
 import io.picsou.common.metrics.PositionMetrics;
 import io.picsou.connect.sink.apply.GapPolicy;
@@ -138,7 +138,7 @@ abstract class ReplicaSinkTask extends SinkTask {
       consumer =
           new PartitionConsumer(
               partition, context, filter, new ConsumerLag(settings, partition), nanoTime);
-      if (!Placement.isEmbedded(settings)) {
+      if (!TaskHost.isEmbedded(settings)) {
         positionMetrics =
             PositionMetrics.register(
                 role(),

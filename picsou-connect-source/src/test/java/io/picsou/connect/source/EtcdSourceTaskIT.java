@@ -3,7 +3,7 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.common.connect.Placement;
+import io.picsou.common.connect.TaskHost;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
 import java.nio.file.Files;
@@ -55,7 +55,7 @@ class EtcdSourceTaskIT {
     StoredOffsets offsets = new StoredOffsets();
     task.initialize(stored == null ? offsets : offsets.with("a", stored));
     task.start(
-        Placement.embedded(
+        TaskHost.embedded(
             Map.of(
                 "topic",
                 "log",
@@ -92,7 +92,7 @@ class EtcdSourceTaskIT {
     EtcdSourceTask task = new EtcdSourceTask();
     task.initialize(new StoredOffsets());
     task.start(
-        Placement.embedded(
+        TaskHost.embedded(
             Map.of(
                 "topic", "log",
                 "rsm.id", "a",

@@ -3,7 +3,7 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.common.connect.Placement;
+import io.picsou.common.connect.TaskHost;
 import io.picsou.connect.source.records.OffsetFormat;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
@@ -148,7 +148,7 @@ class LogSourceTaskTest {
   private LogSourceTask started() {
     LogSourceTask task = new Fake();
     task.initialize(new StoredOffsets());
-    task.start(Placement.embedded(Map.of("topic", "log", "rsm.id", "a", "file.path", "unused")));
+    task.start(TaskHost.embedded(Map.of("topic", "log", "rsm.id", "a", "file.path", "unused")));
     return task;
   }
 

@@ -3,7 +3,7 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.common.connect.Placement;
+import io.picsou.common.connect.TaskHost;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.entry.Frame;
@@ -319,7 +319,7 @@ class PicsouSourceTaskTest {
     Map<String, String> settings = new HashMap<>(SETTINGS);
     settings.putAll(extra);
     task.initialize(stored);
-    task.start(Placement.embedded(settings));
+    task.start(TaskHost.embedded(settings));
   }
 
   private static Object header(SourceRecord record, String name) {

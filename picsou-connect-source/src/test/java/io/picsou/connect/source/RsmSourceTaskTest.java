@@ -3,7 +3,7 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.common.connect.Placement;
+import io.picsou.common.connect.TaskHost;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
@@ -72,7 +72,7 @@ class RsmSourceTaskTest {
 
   private List<SourceRecord> poll(StoredOffsets stored, String... more) throws Exception {
     task.initialize(stored);
-    task.start(Placement.embedded(settings(more)));
+    task.start(TaskHost.embedded(settings(more)));
     return task.poll();
   }
 
@@ -141,7 +141,7 @@ class RsmSourceTaskTest {
   @Test
   void retriesOpeningTheReader() throws Exception {
     task.initialize(new StoredOffsets());
-    task.start(Placement.embedded(settings("reader.class", Starting.class.getName())));
+    task.start(TaskHost.embedded(settings("reader.class", Starting.class.getName())));
 
     assertThatThrownBy(task::poll).isInstanceOf(RetriableException.class);
     assertThat(task.poll()).hasSize(1);
@@ -153,7 +153,7 @@ class RsmSourceTaskTest {
     connector.start(settings("rsm.replicas", "4", "tasks.max", "6", "reader.word", "m{replica}"));
     assertThat(connector.taskConfigs(6)).hasSize(4);
     task.initialize(new StoredOffsets().with("a/2", Map.of("seq", 7L)));
-    task.start(Placement.embedded(connector.taskConfigs(6).get(2)));
+    task.start(TaskHost.embedded(connector.taskConfigs(6).get(2)));
 
     SourceRecord record = task.poll().get(0);
 

@@ -6,7 +6,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.picsou.cli.Picsou;
 import io.picsou.cli.process.ErrorReport;
 import io.picsou.cli.process.Interruption;
-import io.picsou.cli.process.Progress;
+import io.picsou.cli.process.ProgressDisplay;
 import io.picsou.cli.process.TemporaryFiles;
 import io.picsou.lab.bench.DemoComparison;
 import io.picsou.lab.demo.Demo;
@@ -255,7 +255,7 @@ final class DemoCommand implements Callable<Integer> {
     DemoOptions options =
         new DemoOptions(Picsou.class, directory, entries, seed, limit(), byzantine);
     DemoReport report;
-    try (Progress progress = Progress.start("delivered", entries);
+    try (ProgressDisplay progress = ProgressDisplay.start("delivered", entries);
         Demo demo = new Demo(options, progress::to, interruption::requested)) {
       report = runOrRecordUnfinished(demo, content);
     }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.cli.Picsou;
 import io.picsou.lab.demo.DemoReport;
-import io.picsou.lab.demo.Timeline;
+import io.picsou.lab.demo.DemoTimeline;
 import io.picsou.lab.page.DemoPage;
 import java.io.IOException;
 import java.io.PrintWriter;
@@ -61,8 +61,8 @@ class DemoTextTest {
   private static DemoReport report() {
     DemoReport.LogReport log =
         new DemoReport.LogReport("B replica 1", true, 55, 9, "abcdef0123456789abcdef", true);
-    Timeline timeline =
-        new Timeline(
+    DemoTimeline timeline =
+        new DemoTimeline(
             List.of(0.0, 1.0, 2.0), List.of(List.of(0L, 50L, 100L), List.of(0L, 55L, -1L)));
     return new DemoReport(
         100,

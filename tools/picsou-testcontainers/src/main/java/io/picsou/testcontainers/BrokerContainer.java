@@ -28,7 +28,7 @@ public final class BrokerContainer extends GenericContainer<BrokerContainer> {
       """
           .formatted(ADDRESS_FILE, TEST_PORT);
 
-  private final LogTail log = new LogTail();
+  private final ContainerLogTail log = new ContainerLogTail();
 
   /**
    * Describes a broker; {@link #start} starts it.

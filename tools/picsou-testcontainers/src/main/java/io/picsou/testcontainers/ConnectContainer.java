@@ -26,7 +26,7 @@ public final class ConnectContainer extends RestartableContainer<ConnectContaine
       "-Xmx512m -Dsun.net.inetaddr.ttl=0 -Dnetworkaddress.cache.ttl=0";
 
   private final String host;
-  private final LogTail log = new LogTail();
+  private final ContainerLogTail log = new ContainerLogTail();
   private final StringBuilder settings =
       new StringBuilder(Examples.read("compose/worker.properties"));
 

@@ -47,7 +47,7 @@ final class Diagnosis {
   }
 
   /** Describes a container that is not running. */
-  static String stopped(String name, LogTail log) {
+  static String stopped(String name, ContainerLogTail log) {
     return name + " is not running.\n" + section("Last output of " + name, log.lines());
   }
 

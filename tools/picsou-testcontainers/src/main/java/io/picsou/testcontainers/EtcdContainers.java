@@ -54,7 +54,7 @@ public final class EtcdContainers implements Startable {
   /** If its start fails, the exception has the end of its log. */
   private static final class Member extends RestartableContainer<Member> {
     private final String name;
-    private final LogTail log = new LogTail();
+    private final ContainerLogTail log = new ContainerLogTail();
 
     Member(String image, String name) {
       super(image);

@@ -44,7 +44,9 @@ final class CatchUpQuota {
   void charge(Frame piece, long nowNanos) {
     if (isExceeded()) {
       long costNanos =
-          (long) Math.min((double) Backoff.MAX_NANOS, piece.sizeBytes() / (THROTTLED_RATE * share));
+          (long)
+              Math.min(
+                  (double) ResendBackoff.MAX_NANOS, piece.sizeBytes() / (THROTTLED_RATE * share));
       nextNanos = Math.max(nextNanos, nowNanos - BURST_NANOS) + costNanos;
     }
     sent.add(piece.first(), piece.last());

@@ -99,7 +99,8 @@ final class DeliveryEstimator {
   void onRtt(long nanos, long nowNanos) {
     // A catch-up may use too few paths to notice the queues that it shares with new entries.
     boolean shared = newEntries != null && newEntries.isRateCurrent(nowNanos);
-    rttNanos = Math.min(Backoff.MAX_NANOS, shared ? Math.max(nanos, newEntries.rttNanos) : nanos);
+    rttNanos =
+        Math.min(ResendBackoff.MAX_NANOS, shared ? Math.max(nanos, newEntries.rttNanos) : nanos);
     if (deliveredBytes > 0) {
       double elapsed = Math.min(1, (double) (nowNanos - rttAtNanos) / PEAK_DECAY_NANOS);
       peakRttNanos = Math.max(rttNanos, (long) (peakRttNanos * (1 - elapsed)));
@@ -167,7 +168,7 @@ final class DeliveryEstimator {
   }
 
   private long allowedNanos(long bytes, double factor, boolean rateKnown) {
-    double limit = Math.max((double) Backoff.MAX_NANOS, bytes / GIVE_UP_RATE);
+    double limit = Math.max((double) ResendBackoff.MAX_NANOS, bytes / GIVE_UP_RATE);
     return busy ? (long) Math.min(limit, factor * bytes / (rateKnown ? rate : MIN_RATE)) : 0;
   }
 

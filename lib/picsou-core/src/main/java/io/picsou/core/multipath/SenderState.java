@@ -3,7 +3,7 @@ package io.picsou.core.multipath;
 /** What this sender has concluded about one sender of its cluster. */
 final class SenderState {
   final int id;
-  final Backoff backoff = new Backoff();
+  final ResendBackoff backoff = new ResendBackoff();
   boolean avoided;
 
   /** Whether any receiver reported its data at the last check. */

@@ -8,7 +8,7 @@ import io.picsou.etcd.client.config.SettingValues;
 import io.picsou.etcd.replication.apply.EtcdApplier;
 import io.picsou.etcd.replication.read.EtcdLogReader;
 import io.picsou.etcd.replication.read.EtcdOffset;
-import io.picsou.etcd.replication.read.ReaderOptions;
+import io.picsou.etcd.replication.read.EtcdReaderOptions;
 import io.picsou.rsm.RsmException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -106,7 +106,9 @@ public final class LogCopy implements AutoCloseable {
     EtcdApplier applier = null;
     try (EtcdLogReader reader =
         EtcdLogReader.open(
-            source, new ReaderOptions(log, connector, replica, replicas, maxRecordBytes), offset)) {
+            source,
+            new EtcdReaderOptions(log, connector, replica, replicas, maxRecordBytes),
+            offset)) {
       applier = target == null ? null : EtcdApplier.open(target, log);
       if (source.heartbeatInterval().isPresent()) {
         reader.startHeartbeats();

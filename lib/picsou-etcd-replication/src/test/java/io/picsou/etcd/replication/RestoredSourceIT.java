@@ -12,7 +12,7 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.Etcdctl;
 import io.picsou.etcd.replication.read.EtcdLogReader;
 import io.picsou.etcd.replication.read.EtcdOffset;
-import io.picsou.etcd.replication.read.ReaderOptions;
+import io.picsou.etcd.replication.read.EtcdReaderOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -163,7 +163,7 @@ class RestoredSourceIT {
                 EtcdConfig.ON_COMPACTION,
                 "snapshot"));
     try (EtcdLogReader reader =
-        EtcdLogReader.open(config, ReaderOptions.of("new"), EtcdOffset.START)) {
+        EtcdLogReader.open(config, EtcdReaderOptions.of("new"), EtcdOffset.START)) {
       reader.requireBegunLog(begunAfter);
       await()
           .untilAsserted(() ->

@@ -9,7 +9,7 @@ import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.replication.read.EtcdLogReader;
 import io.picsou.etcd.replication.read.EtcdOffset;
-import io.picsou.etcd.replication.read.ReaderOptions;
+import io.picsou.etcd.replication.read.EtcdReaderOptions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -42,7 +42,9 @@ class SlowSourceIT {
         EtcdClient client = cluster.client(0);
         EtcdLogReader reader =
             EtcdLogReader.open(
-                ReaderRun.config(cluster.endpoint(0)), ReaderOptions.of("a"), EtcdOffset.START)) {
+                ReaderRun.config(cluster.endpoint(0)),
+                EtcdReaderOptions.of("a"),
+                EtcdOffset.START)) {
       long lease = client.grant(600);
       AtomicLong keys = new AtomicLong();
       // The writes overlap, but must not pile up in an etcd that lacks CPU time.

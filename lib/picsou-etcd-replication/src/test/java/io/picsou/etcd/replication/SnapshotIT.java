@@ -10,7 +10,7 @@ import io.picsou.etcd.client.Etcdctl;
 import io.picsou.etcd.client.config.SettingValues;
 import io.picsou.etcd.replication.read.EtcdLogReader;
 import io.picsou.etcd.replication.read.EtcdOffset;
-import io.picsou.etcd.replication.read.ReaderOptions;
+import io.picsou.etcd.replication.read.EtcdReaderOptions;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -216,7 +216,7 @@ class SnapshotIT {
       position = old.offset(last);
     }
     try (EtcdLogReader upgraded =
-        EtcdLogReader.open(config, ReaderOptions.of(LogCopy.LOG), position)) {
+        EtcdLogReader.open(config, EtcdReaderOptions.of(LogCopy.LOG), position)) {
       Entry next = ReaderRun.entries(upgraded, 1).get(0);
       assertThat(next.isStart()).isTrue();
       assertThat(copy.entries).containsKey(next.sequence());

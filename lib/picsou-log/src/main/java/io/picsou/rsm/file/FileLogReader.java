@@ -46,10 +46,10 @@ public final class FileLogReader implements CommittedLogReader {
    * @param ifMissing what to do if the file does not exist
    */
   public static FileLogReader open(Path path, long after, long offset, IfMissing ifMissing) {
-    return open(path, after, offset, ReaderOptions.plain(ifMissing));
+    return open(path, after, offset, FileReaderOptions.plain(ifMissing));
   }
 
-  private static FileLogReader open(Path path, long after, long offset, ReaderOptions options) {
+  private static FileLogReader open(Path path, long after, long offset, FileReaderOptions options) {
     if (after < 0 || offset < 0) {
       throw new IllegalArgumentException("negative position: entry " + after + ", byte " + offset);
     }
@@ -62,7 +62,7 @@ public final class FileLogReader implements CommittedLogReader {
    * replicate a log, because other readers may return entries that a power failure removes.
    */
   public static FileLogReader openDurable(Path path, long after) {
-    return open(path, after, 0, ReaderOptions.durable());
+    return open(path, after, 0, FileReaderOptions.durable());
   }
 
   @Override

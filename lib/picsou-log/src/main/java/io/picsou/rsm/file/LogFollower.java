@@ -5,7 +5,7 @@ import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.log.FileOffset;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.file.FileLogReader.IfMissing;
-import io.picsou.rsm.file.ReaderOptions.Mode;
+import io.picsou.rsm.file.FileReaderOptions.Mode;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -29,7 +29,7 @@ final class LogFollower extends PollingReader {
   private static final long LISTING_NANOS = TimeUnit.SECONDS.toNanos(1);
 
   private final FileFormat format;
-  private final ReaderOptions options;
+  private final FileReaderOptions options;
   private final LongSupplier nanoTime;
 
   /** This is null if entries are returned before they are durable. */
@@ -61,7 +61,7 @@ final class LogFollower extends PollingReader {
 
   private long mismatchNanos;
 
-  LogFollower(Path path, FileFormat format, FileOffset after, ReaderOptions options) {
+  LogFollower(Path path, FileFormat format, FileOffset after, FileReaderOptions options) {
     super(path);
     this.format = format;
     this.options = options;

@@ -43,7 +43,7 @@ class CopyGuardTest {
 
   private static LogFollower reader(Path path, FileFormat format, long after) {
     return new LogFollower(
-        path, format, FileOffset.after(after), ReaderOptions.forConnector(Disk.LOCAL, () -> 0));
+        path, format, FileOffset.after(after), FileReaderOptions.forConnector(Disk.LOCAL, () -> 0));
   }
 
   @ParameterizedTest

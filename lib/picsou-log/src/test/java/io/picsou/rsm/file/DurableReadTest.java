@@ -33,7 +33,7 @@ class DurableReadTest {
 
   private LogFollower reader(FileFormat format) {
     return new LogFollower(
-        log, format, FileOffset.after(0), ReaderOptions.forConnector(disk, () -> 0));
+        log, format, FileOffset.after(0), FileReaderOptions.forConnector(disk, () -> 0));
   }
 
   private void append(String text) {

@@ -38,7 +38,7 @@ class LinesTest {
 
   private LogFollower reader(FileOffset after) {
     return new LogFollower(
-        text, FileFormat.LINES, after, ReaderOptions.plain(FileLogReader.IfMissing.WAIT));
+        text, FileFormat.LINES, after, FileReaderOptions.plain(FileLogReader.IfMissing.WAIT));
   }
 
   private static Frame line(long sequence, String payload) {

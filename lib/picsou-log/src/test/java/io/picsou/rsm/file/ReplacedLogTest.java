@@ -43,13 +43,14 @@ class ReplacedLogTest {
   }
 
   private static LogFollower reader(Path path, FileFormat format, FileOffset after) {
-    return new LogFollower(path, format, after, ReaderOptions.plain(FileLogReader.IfMissing.WAIT));
+    return new LogFollower(
+        path, format, after, FileReaderOptions.plain(FileLogReader.IfMissing.WAIT));
   }
 
   private static FileOffset next(Path path, FileFormat format, FileOffset after)
       throws InterruptedException {
     try (LogFollower reader =
-        new LogFollower(path, format, after, ReaderOptions.forConnector(Disk.LOCAL, () -> 0))) {
+        new LogFollower(path, format, after, FileReaderOptions.forConnector(Disk.LOCAL, () -> 0))) {
       return reader.offsetAfter(reader.read(1000, Logs.NOW).last());
     }
   }
@@ -135,7 +136,10 @@ class ReplacedLogTest {
     AtomicLong now = new AtomicLong();
     try (LogFollower running =
         new LogFollower(
-            log, format, FileOffset.after(0), ReaderOptions.forConnector(Disk.LOCAL, now::get))) {
+            log,
+            format,
+            FileOffset.after(0),
+            FileReaderOptions.forConnector(Disk.LOCAL, now::get))) {
       Logs.readAll(running, 1000);
       Files.move(write("new", format, 0, "one", "two"), log, StandardCopyOption.ATOMIC_MOVE);
       assertThat(Logs.readAll(running, 1000)).map(Entry::sequence).containsExactly(2L);

@@ -57,7 +57,7 @@ class UnwrittenPagesTest {
           }
         };
     return new LogFollower(
-        log(), format, FileOffset.after(0), ReaderOptions.forConnector(disk, () -> now));
+        log(), format, FileOffset.after(0), FileReaderOptions.forConnector(disk, () -> now));
   }
 
   private void write(byte[] whole, int from, int to) throws IOException {
@@ -167,7 +167,7 @@ class UnwrittenPagesTest {
             log(),
             FileFormat.LINES,
             FileOffset.after(0),
-            ReaderOptions.forConnector(counting, () -> now))) {
+            FileReaderOptions.forConnector(counting, () -> now))) {
       for (int second = 0; second < 3; second++) {
         Logs.readAll(reader, MAX_BYTES);
         Logs.readAll(reader, MAX_BYTES);

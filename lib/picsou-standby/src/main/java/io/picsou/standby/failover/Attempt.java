@@ -28,7 +28,7 @@ final class Attempt implements AutoCloseable {
   private final Request request;
   private final Observation observed;
   private final Replication replication;
-  private final CatchUp catchUp;
+  private final StandbyCatchUp catchUp;
   private final RoleStore targetStore;
   private final Promoter promoter;
   private final ConnectorLock lock;

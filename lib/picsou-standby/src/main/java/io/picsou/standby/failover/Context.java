@@ -19,7 +19,7 @@ record Context(
     Operator operator,
     Duration timeout,
     Observer observer,
-    CatchUp catchUp,
+    StandbyCatchUp catchUp,
     Seeder seeder,
     Rejoiner rejoiner,
     PromotionCheck promotionCheck) {

@@ -64,7 +64,7 @@ public final class Executor {
             operator,
             timeout,
             observer,
-            new CatchUp(source, target, replication, operator, timeout),
+            new StandbyCatchUp(source, target, replication, operator, timeout),
             seeder,
             new Rejoiner(seeder),
             new PromotionCheck(target, observer, operator));

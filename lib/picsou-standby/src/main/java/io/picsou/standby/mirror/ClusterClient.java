@@ -24,6 +24,7 @@ import io.picsou.etcd.replication.history.RaftSample;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
 import io.picsou.standby.failover.AccessControl;
+import io.picsou.standby.failover.ClusterAccess;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Predicate;
@@ -38,7 +39,7 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
   /** How often a waiting request checks whether the mirror has been stopped. */
   private static final Duration STOP_CHECK_INTERVAL = Duration.ofMillis(500);
 
-  private final MirrorEnd end;
+  private final ClusterAccess end;
   private final KvClient requests;
   private final MirrorContext context;
 
@@ -57,7 +58,7 @@ final class ClusterClient implements EtcdCaller, AutoCloseable {
 
   private boolean checked;
 
-  ClusterClient(MirrorEnd end, MirrorContext context, ByteString prefix) {
+  ClusterClient(ClusterAccess end, MirrorContext context, ByteString prefix) {
     this.end = end;
     this.prefix = prefix;
     this.requests = new KvClient(end.config(), STOP_CHECK_INTERVAL);

@@ -20,6 +20,7 @@ import io.picsou.etcd.replication.readiness.SinkPosition;
 import io.picsou.etcd.replication.records.MirrorCheckpoint;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.rsm.RsmException;
+import io.picsou.standby.failover.ClusterAccess;
 import io.picsou.standby.failover.PromotionForecast;
 import io.picsou.standby.failover.Site;
 import io.picsou.standby.failover.Standbys;
@@ -68,7 +69,7 @@ public final class MirrorCheck implements AutoCloseable {
   private final ClusterClient source;
   private final ClusterClient target;
   private final Site targetSite;
-  private final MemberCheck members;
+  private final MirrorMemberCheck members;
   private final KeyPages targetPages = new KeyPages(this::readFromAllMembers);
   private final KeyPages recordPages = new KeyPages(this::readFromAllMembers);
 
@@ -110,7 +111,11 @@ public final class MirrorCheck implements AutoCloseable {
    * @param stop is polled often. Once it returns true, {@link #run} fails soon.
    */
   public static MirrorCheck ofLog(
-      MirrorEnd source, MirrorEnd target, String log, KeyIntervals keys, BooleanSupplier stop) {
+      ClusterAccess source,
+      ClusterAccess target,
+      String log,
+      KeyIntervals keys,
+      BooleanSupplier stop) {
     ByteString checkpoint = new SinkKeys(EtcdConfig.DEFAULT_APPLIED_PREFIX, log).checkpoint();
     return new MirrorCheck(
         new MirrorSettings(source, target, "", "", false), keys, checkpoint, stop);
@@ -129,7 +134,7 @@ public final class MirrorCheck implements AutoCloseable {
     this.source = new ClusterClient(settings.source(), context, range.prefix());
     this.target = new ClusterClient(settings.target(), context, range.toPrefix());
     this.targetSite = MirrorRoles.site(settings.target(), target, range.toPrefix());
-    this.members = new MemberCheck(settings.target().config(), context);
+    this.members = new MirrorMemberCheck(settings.target().config(), context);
   }
 
   /** Returns why a promotion of a mirror's target would be refused. */

@@ -11,6 +11,7 @@ import io.picsou.etcd.client.scan.ProgressListener;
 import io.picsou.etcd.replication.records.MirrorCheckpoint;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.rsm.RsmException;
+import io.picsou.standby.failover.ClusterAccess;
 import io.picsou.standby.failover.CopyVerifier;
 import io.picsou.standby.failover.Executor;
 import io.picsou.standby.failover.RefusedException;
@@ -66,7 +67,7 @@ final class MirrorRoles implements Replication {
     this.verifier = new CopyVerifier(from, to, ProgressListener.NONE);
   }
 
-  static Site site(MirrorEnd end, ClusterClient cluster, ByteString prefix) {
+  static Site site(ClusterAccess end, ClusterClient cluster, ByteString prefix) {
     String name = end.settings().get(EtcdConfig.ENDPOINTS);
     return Site.ofMirror(name, cluster, end.config(), end.addresses(), prefix);
   }

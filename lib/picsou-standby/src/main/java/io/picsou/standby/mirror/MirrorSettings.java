@@ -1,6 +1,7 @@
 package io.picsou.standby.mirror;
 
 import com.google.protobuf.ByteString;
+import io.picsou.standby.failover.ClusterAccess;
 
 /**
  * What to mirror, and where to. Immutable.
@@ -10,7 +11,7 @@ import com.google.protobuf.ByteString;
  * @param replace whether to overwrite and delete foreign keys in the target
  */
 public record MirrorSettings(
-    MirrorEnd source, MirrorEnd target, String prefix, String toPrefix, boolean replace) {
+    ClusterAccess source, ClusterAccess target, String prefix, String toPrefix, boolean replace) {
   /** Checks the settings of both clusters before a connection is opened. */
   void check() {
     source.config();

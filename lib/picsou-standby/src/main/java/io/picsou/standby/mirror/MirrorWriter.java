@@ -22,6 +22,7 @@ import io.picsou.etcd.replication.write.CheckpointedWriter.Outcome;
 import io.picsou.etcd.replication.write.TooLargeException;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
+import io.picsou.standby.failover.ClusterAccess;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -62,7 +63,7 @@ final class MirrorWriter implements AutoCloseable {
   MirrorWriter(
       ClusterClient source,
       ClusterClient cluster,
-      MirrorEnd end,
+      ClusterAccess end,
       KeyRange range,
       MirrorContext context) {
     this.source = source;

@@ -8,6 +8,7 @@ import io.picsou.etcd.client.RevisionWatch;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.replication.lease.ReadAhead;
 import io.picsou.rsm.RsmException;
+import io.picsou.standby.failover.ClusterAccess;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Collection;
@@ -30,7 +31,7 @@ final class RevisionPrefetcher implements AutoCloseable {
   private static final int MAX_BUFFERED_BYTES = 16 << 20;
   private static final Duration POLL = Duration.ofMillis(200);
 
-  private final MirrorEnd source;
+  private final ClusterAccess source;
   private final RevisionWatch watch;
   private final KeyRange range;
   private final SourceTtls ttls;

@@ -5,6 +5,7 @@ import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.connection.LeaseClient;
 import io.picsou.log.Backoff;
 import io.picsou.rsm.RsmException;
+import io.picsou.standby.failover.ClusterAccess;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -29,7 +30,7 @@ final class SourceTtls implements AutoCloseable {
   private long retryAtNanos = System.nanoTime();
   private volatile boolean closed;
 
-  SourceTtls(MirrorEnd source, MirrorContext context) {
+  SourceTtls(ClusterAccess source, MirrorContext context) {
     this.leases = new LeaseClient(source.config(), POLL);
     this.context = context;
   }

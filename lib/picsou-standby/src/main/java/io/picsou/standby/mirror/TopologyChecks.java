@@ -10,6 +10,7 @@ import io.picsou.etcd.client.keys.ReservedKeys;
 import io.picsou.etcd.client.request.Requests;
 import io.picsou.etcd.replication.records.MirrorCheckpoint;
 import io.picsou.rsm.RsmException;
+import io.picsou.standby.failover.ClusterAccess;
 import io.picsou.standby.failover.Standbys;
 import java.time.Duration;
 import java.util.Collections;
@@ -27,12 +28,12 @@ final class TopologyChecks {
   private TopologyChecks() {}
 
   /** Verifies that all endpoints that respond belong to the same cluster. */
-  static void checkOneCluster(MirrorEnd end) throws InterruptedException {
+  static void checkOneCluster(ClusterAccess end) throws InterruptedException {
     Map<String, String> clusters = new TreeMap<>();
     for (String address : end.settings().get(EtcdConfig.ENDPOINTS).split(",", -1)) {
       Map<String, String> settings = new HashMap<>(end.settings());
       settings.put(EtcdConfig.ENDPOINTS, address);
-      String cluster = clusterAt(new MirrorEnd(settings, end.names()));
+      String cluster = clusterAt(new ClusterAccess(settings, end.names()));
       if (cluster != null) {
         clusters.putIfAbsent(cluster, address.strip());
       }
@@ -49,7 +50,7 @@ final class TopologyChecks {
   /**
    * Returns the member's cluster ID, or null if it does not respond in time or denies the request.
    */
-  private static String clusterAt(MirrorEnd member) throws InterruptedException {
+  private static String clusterAt(ClusterAccess member) throws InterruptedException {
     RangeRequest anyKey =
         RangeRequest.newBuilder().setKey(ReservedKeys.MIRRORS).setSerializable(true).build();
     try (KvClient requests = new KvClient(member.config(), TIMEOUT)) {

@@ -12,7 +12,7 @@ import io.picsou.etcd.replication.ReaderRun;
 import io.picsou.etcd.replication.apply.EtcdApplier;
 import io.picsou.etcd.replication.read.EtcdLogReader;
 import io.picsou.etcd.replication.read.EtcdOffset;
-import io.picsou.etcd.replication.read.ReaderOptions;
+import io.picsou.etcd.replication.read.EtcdReaderOptions;
 import io.picsou.etcd.replication.records.Scope;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,7 +68,7 @@ class CopyProgressIT {
       throws InterruptedException {
     Set<Integer> seen = new LinkedHashSet<>();
     try (EtcdLogReader reader =
-            EtcdLogReader.open(primary.config(), ReaderOptions.of("a"), EtcdOffset.START);
+            EtcdLogReader.open(primary.config(), EtcdReaderOptions.of("a"), EtcdOffset.START);
         EtcdApplier applier = EtcdApplier.open(standby.config(), "a")) {
       for (Optional<CopyProgress> now = CopyProgress.read(primary, standby);
           now.isPresent();

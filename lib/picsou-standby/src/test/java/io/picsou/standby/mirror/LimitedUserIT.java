@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.Etcdctl;
+import io.picsou.standby.failover.ClusterAccess;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -60,10 +61,10 @@ class LimitedUserIT {
     return new MirrorSettings(asGuest(all.source()), all.target(), prefix, prefix, false);
   }
 
-  private static MirrorEnd asGuest(MirrorEnd end) {
+  private static ClusterAccess asGuest(ClusterAccess end) {
     Map<String, String> settings = new HashMap<>(end.settings());
     settings.putAll(login("guest"));
-    return new MirrorEnd(settings, Map.of());
+    return new ClusterAccess(settings, Map.of());
   }
 
   private void awaitEqual() {
@@ -136,7 +137,7 @@ class LimitedUserIT {
     Etcdctl.addUser(both.to, "guest", List.of("shop/", "picsou/mirror/"), List.of());
     Etcdctl.enableAuthentication(both.to);
     MirrorSettings settings = below("shop/");
-    MirrorEnd target = asGuest(settings.target());
+    ClusterAccess target = asGuest(settings.target());
     MirrorSettings asGuest = new MirrorSettings(settings.source(), target, "shop/", "shop/", false);
     MirrorRun mirror = MirrorRun.start(asGuest);
     try (EtcdClient client = new EtcdClient(both.to.endpoint(0), login("root"))) {

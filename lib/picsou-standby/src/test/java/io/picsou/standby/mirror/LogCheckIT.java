@@ -7,6 +7,7 @@ import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.Etcdctl;
 import io.picsou.etcd.replication.LogCopy;
+import io.picsou.standby.failover.ClusterAccess;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -160,7 +161,7 @@ class LogCheckIT {
     return found.stream().map(Difference::toString).toList();
   }
 
-  private static MirrorEnd end(EtcdCluster cluster) {
-    return new MirrorEnd(Map.of(EtcdConfig.ENDPOINTS, cluster.endpoints()), Map.of());
+  private static ClusterAccess end(EtcdCluster cluster) {
+    return new ClusterAccess(Map.of(EtcdConfig.ENDPOINTS, cluster.endpoints()), Map.of());
   }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.standby.failover.ClusterAccess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,7 +54,7 @@ class MirrorAgeIT {
             interval);
     return MirrorRun.start(
         new MirrorSettings(
-            new MirrorEnd(source, Map.of()), clusters.all().target(), "", "", false));
+            new ClusterAccess(source, Map.of()), clusters.all().target(), "", "", false));
   }
 
   private static void awaitCompleteUntil(MirrorRun mirror, Instant time) {

@@ -1,6 +1,7 @@
 package io.picsou.standby.mirror;
 
 import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.standby.failover.ClusterAccess;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -36,8 +37,8 @@ final class MirrorRun implements AutoCloseable {
 
   static MirrorSettings settings(String from, String to, String prefix, String toPrefix) {
     return new MirrorSettings(
-        new MirrorEnd(Map.of(EtcdConfig.ENDPOINTS, from), Map.of()),
-        new MirrorEnd(Map.of(EtcdConfig.ENDPOINTS, to), Map.of()),
+        new ClusterAccess(Map.of(EtcdConfig.ENDPOINTS, from), Map.of()),
+        new ClusterAccess(Map.of(EtcdConfig.ENDPOINTS, to), Map.of()),
         prefix,
         toPrefix,
         false);

@@ -11,6 +11,7 @@ import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.Etcdctl;
 import io.picsou.etcd.replication.records.MirrorCheckpoint;
+import io.picsou.standby.failover.ClusterAccess;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -190,7 +191,11 @@ class RestoredMirrorSourceIT {
             EtcdConfig.PASSWORD, "secret");
     settings =
         new MirrorSettings(
-            new MirrorEnd(guest, Map.of()), both.below("shop/").target(), "shop/", "shop/", false);
+            new ClusterAccess(guest, Map.of()),
+            both.below("shop/").target(),
+            "shop/",
+            "shop/",
+            false);
     order();
     source.put("shop/stock", "5");
     source.delete("shop/order/0");
@@ -310,7 +315,8 @@ class RestoredMirrorSourceIT {
     order();
     source.delete("shop/order/4");
     overtakeAndCompact();
-    MirrorEnd moved = new MirrorEnd(Map.of(EtcdConfig.ENDPOINTS, both.from.startProxy()), Map.of());
+    ClusterAccess moved =
+        new ClusterAccess(Map.of(EtcdConfig.ENDPOINTS, both.from.startProxy()), Map.of());
     MirrorRun.sync(new MirrorSettings(moved, settings.target(), "shop/", "shop/", false), options);
     assertEqual();
   }

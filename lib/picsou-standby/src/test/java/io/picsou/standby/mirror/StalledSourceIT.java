@@ -8,6 +8,7 @@ import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.Etcdctl;
 import io.picsou.etcd.client.SlowDisk;
+import io.picsou.standby.failover.ClusterAccess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -51,12 +52,12 @@ class StalledSourceIT {
       protectedTarget.put(EtcdConfig.ENDPOINTS, to.endpoints());
       Map<String, String> settings = new HashMap<>(login(user));
       settings.put(EtcdConfig.ENDPOINTS, from.endpoints());
-      MirrorEnd standby = new MirrorEnd(protectedTarget, Map.of());
+      ClusterAccess standby = new ClusterAccess(protectedTarget, Map.of());
 
       try (MirrorRun mirror =
           MirrorRun.start(
               new MirrorSettings(
-                  new MirrorEnd(settings, Map.of()), standby, "shop/", "shop/", false))) {
+                  new ClusterAccess(settings, Map.of()), standby, "shop/", "shop/", false))) {
         for (int i = 0; i < 5; i++) {
           if (i == 2) {
             from.disk(0).stall();

@@ -6,6 +6,7 @@ import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.Etcdctl;
+import io.picsou.standby.failover.ClusterAccess;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -45,7 +46,8 @@ final class TwoClusters implements AutoCloseable {
   MirrorSettings below(String prefix) {
     Map<String, String> end = new HashMap<>(targetLogin);
     end.put(EtcdConfig.ENDPOINTS, to.endpoints());
-    return new MirrorSettings(all().source(), new MirrorEnd(end, Map.of()), prefix, prefix, false);
+    return new MirrorSettings(
+        all().source(), new ClusterAccess(end, Map.of()), prefix, prefix, false);
   }
 
   /** Enables authentication in the target. Its client and {@link #below} then log in as root. */

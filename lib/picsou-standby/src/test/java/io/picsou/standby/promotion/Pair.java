@@ -11,8 +11,8 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.keys.KeyIntervals;
 import io.picsou.etcd.client.keys.ReservedKeys;
 import io.picsou.etcd.replication.LogCopy;
+import io.picsou.standby.failover.ClusterAccess;
 import io.picsou.standby.mirror.Mirror;
-import io.picsou.standby.mirror.MirrorEnd;
 import io.picsou.standby.mirror.MirrorOptions;
 import io.picsou.standby.mirror.MirrorSettings;
 import java.nio.file.Path;
@@ -73,7 +73,7 @@ final class Pair implements AutoCloseable {
     }
     AtomicBoolean stop = new AtomicBoolean();
     targetSettings.put(EtcdConfig.ENDPOINTS, to.endpoints());
-    MirrorEnd standby = new MirrorEnd(Map.copyOf(targetSettings), Map.of());
+    ClusterAccess standby = new ClusterAccess(Map.copyOf(targetSettings), Map.of());
     MirrorSettings settings = new MirrorSettings(end(from), standby, "", "", true);
     FutureTask<Void> run =
         new FutureTask<>(() -> {
@@ -90,8 +90,8 @@ final class Pair implements AutoCloseable {
         };
   }
 
-  static MirrorEnd end(EtcdCluster cluster) {
-    return new MirrorEnd(Map.of(EtcdConfig.ENDPOINTS, cluster.endpoints()), Map.of());
+  static ClusterAccess end(EtcdCluster cluster) {
+    return new ClusterAccess(Map.of(EtcdConfig.ENDPOINTS, cluster.endpoints()), Map.of());
   }
 
   /** Waits until the standby has all that was written so far, with the TTLs. */

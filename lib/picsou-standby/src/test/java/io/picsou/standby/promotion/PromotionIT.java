@@ -11,8 +11,8 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.Etcdctl;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.keys.KeyIntervals;
+import io.picsou.standby.failover.ClusterAccess;
 import io.picsou.standby.mirror.Mirror;
-import io.picsou.standby.mirror.MirrorEnd;
 import io.picsou.standby.mirror.MirrorSettings;
 import io.picsou.standby.promotion.Pair.By;
 import java.nio.file.Path;
@@ -304,9 +304,10 @@ class PromotionIT {
               "guest",
               EtcdConfig.PASSWORD,
               "secret");
-      MirrorEnd from = new MirrorEnd(Map.of(EtcdConfig.ENDPOINTS, pair.from.endpoints()), Map.of());
+      ClusterAccess from =
+          new ClusterAccess(Map.of(EtcdConfig.ENDPOINTS, pair.from.endpoints()), Map.of());
       MirrorSettings settings =
-          new MirrorSettings(from, new MirrorEnd(guest, Map.of()), "shop/", "copy/", false);
+          new MirrorSettings(from, new ClusterAccess(guest, Map.of()), "shop/", "copy/", false);
       try (Mirror mirror = new Mirror(settings, () -> false, pair.output::add)) {
         mirror.run(true);
       }

@@ -5,7 +5,7 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.replication.apply.EtcdApplier;
 import io.picsou.etcd.replication.apply.StandbyApplier;
 import io.picsou.etcd.replication.read.EtcdLogReader;
-import io.picsou.etcd.replication.read.ReaderOptions;
+import io.picsou.etcd.replication.read.EtcdReaderOptions;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.SetBackException;
 import io.picsou.rsm.UnansweredException;
@@ -61,7 +61,8 @@ final class LogReplica implements Instance {
   }
 
   private void read() throws InterruptedException {
-    try (EtcdLogReader reader = EtcdLogReader.open(source, ReaderOptions.of(log), topic.offset())) {
+    try (EtcdLogReader reader =
+        EtcdLogReader.open(source, EtcdReaderOptions.of(log), topic.offset())) {
       if (source.provesHistory()) {
         reader.startHeartbeats(); // They carry the anchors.
       }

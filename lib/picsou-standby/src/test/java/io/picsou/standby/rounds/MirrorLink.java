@@ -1,7 +1,7 @@
 package io.picsou.standby.rounds;
 
+import io.picsou.standby.failover.ClusterAccess;
 import io.picsou.standby.mirror.Mirror;
-import io.picsou.standby.mirror.MirrorEnd;
 import io.picsou.standby.mirror.MirrorOptions;
 import io.picsou.standby.mirror.MirrorSettings;
 import io.picsou.standby.rounds.History.Revision;
@@ -24,8 +24,8 @@ final class MirrorLink extends Link {
   Instance open(int number, Map<String, String> target, boolean replaces) {
     return new Run(
         new MirrorSettings(
-            new MirrorEnd(from.settings(Access.READER, from.cluster.endpoints()), Map.of()),
-            new MirrorEnd(target, Map.of()),
+            new ClusterAccess(from.settings(Access.READER, from.cluster.endpoints()), Map.of()),
+            new ClusterAccess(target, Map.of()),
             range.prefix(),
             range.prefix(),
             replaces));

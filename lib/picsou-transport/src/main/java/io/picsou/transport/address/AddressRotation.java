@@ -11,17 +11,17 @@ import java.util.Set;
  * with the one at which the peer was last found. Only the driver thread may use it.
  */
 public final class AddressRotation {
-  private final List<Destination> remaining = new ArrayList<>();
+  private final List<DialTarget> remaining = new ArrayList<>();
 
   /** The addresses that did not respond at all, the most recent one last. */
-  private final Set<Destination> unresponsive = new LinkedHashSet<>();
+  private final Set<DialTarget> unresponsive = new LinkedHashSet<>();
 
-  private Destination current;
-  private Destination lastFound;
+  private DialTarget current;
+  private DialTarget lastFound;
   private boolean lastFoundIsSilent;
 
   /** Starts a round. */
-  public void begin(List<Destination> addresses) {
+  public void begin(List<DialTarget> addresses) {
     remaining.clear();
     remaining.addAll(addresses);
     if (remaining.remove(lastFound)) {
@@ -41,7 +41,7 @@ public final class AddressRotation {
   }
 
   /** Returns the next address to try, or null if the round is over. */
-  public Destination next() {
+  public DialTarget next() {
     current = remaining.isEmpty() ? null : remaining.remove(0);
     return current;
   }
@@ -50,7 +50,7 @@ public final class AddressRotation {
    * Ends the round, because the peer is at the address that {@link #next} returned last. Returns
    * that address, or null if there was none.
    */
-  public Destination found() {
+  public DialTarget found() {
     lastFound = current;
     lastFoundIsSilent = false;
     unresponsive.remove(current);

@@ -35,11 +35,11 @@ public final class DnsAddressResolver implements PeerAddressResolver {
         .thenAccept(addresses -> driver.post(now -> result.found(addresses, now)));
   }
 
-  private List<Destination> addresses() {
-    Set<Destination> all = new LinkedHashSet<>();
+  private List<DialTarget> addresses() {
+    Set<DialTarget> all = new LinkedHashSet<>();
     for (HostPorts endpoint : endpoints) {
       for (String host : hosts(endpoint.host())) {
-        endpoint.addresses().forEach(address -> all.add(new Destination(address, host)));
+        endpoint.addresses().forEach(address -> all.add(new DialTarget(address, host)));
       }
     }
     return new ArrayList<>(all);

@@ -24,7 +24,7 @@ public interface PeerAddressResolver {
   /** Receives the addresses on the driver thread, the most likely one first. */
   @FunctionalInterface
   interface Result {
-    void found(List<Destination> addresses, long nowNanos);
+    void found(List<DialTarget> addresses, long nowNanos);
   }
 
   void find(Result result);
@@ -36,8 +36,8 @@ public interface PeerAddressResolver {
    * @param driver runs the callback with the result
    */
   static PeerAddressResolver forConfiguredAddress(Cluster receiving, int replica, Driver driver) {
-    List<Destination> candidates =
-        candidates(receiving, replica).stream().map(Destination::of).toList();
+    List<DialTarget> candidates =
+        candidates(receiving, replica).stream().map(DialTarget::of).toList();
     return candidates.size() < 2
         ? null
         : result -> driver.post(now -> result.found(candidates, now));

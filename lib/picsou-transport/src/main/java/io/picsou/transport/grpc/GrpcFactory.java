@@ -35,7 +35,7 @@ import io.picsou.common.DirectChannel;
 import io.picsou.common.netty.BufferPools;
 import io.picsou.common.settings.HostPort;
 import io.picsou.transport.ConnectionOptions;
-import io.picsou.transport.address.Destination;
+import io.picsou.transport.address.DialTarget;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -123,7 +123,7 @@ public final class GrpcFactory {
 
   /** Creates a channel to host:port without a bandwidth limit. */
   public static ManagedChannel channel(String address, ConnectionOptions options, SslContext tls) {
-    return channel(Destination.of(HostPort.parse(address)), options, tls, null, null);
+    return channel(DialTarget.of(HostPort.parse(address)), options, tls, null, null);
   }
 
   /**
@@ -134,7 +134,7 @@ public final class GrpcFactory {
    * @param arrivals observes what the channel reads; may be null
    */
   public static ManagedChannel channel(
-      Destination destination,
+      DialTarget destination,
       ConnectionOptions options,
       SslContext tls,
       BandwidthLimiter limiter,

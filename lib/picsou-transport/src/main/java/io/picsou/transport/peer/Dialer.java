@@ -10,7 +10,7 @@ import io.picsou.core.protocol.Side;
 import io.picsou.transport.ConnectionOptions;
 import io.picsou.transport.Wire;
 import io.picsou.transport.address.AddressRotation;
-import io.picsou.transport.address.Destination;
+import io.picsou.transport.address.DialTarget;
 import io.picsou.transport.address.PeerAddressResolver;
 import io.picsou.transport.codec.BatchMarshaller;
 import io.picsou.transport.config.LinkKeys;
@@ -68,7 +68,7 @@ final class Dialer implements PeerSession.Owner {
   /** Whether another receiver has answered in the current round. */
   private boolean misdirected;
 
-  private Destination destination;
+  private DialTarget destination;
   private ManagedChannel channel;
   private PeerSession session;
   private long dialledNanos;
@@ -143,7 +143,7 @@ final class Dialer implements PeerSession.Owner {
     } else {
       backoff.reset();
       lastHeardNanos = nowNanos;
-      Destination found = rotation.found();
+      DialTarget found = rotation.found();
       if (found != null && !found.toString().equals(remote.address())) {
         LOG.info("{}: found at {}", remote, found);
       }
@@ -210,7 +210,7 @@ final class Dialer implements PeerSession.Owner {
     resolver.find(this::onAddressesResolved);
   }
 
-  private void onAddressesResolved(List<Destination> addresses, long nowNanos) {
+  private void onAddressesResolved(List<DialTarget> addresses, long nowNanos) {
     resolving = false;
     rotation.begin(addresses);
     tlsFailure = null;
@@ -225,7 +225,7 @@ final class Dialer implements PeerSession.Owner {
   private void dial(long nowNanos) {
     dialledNanos = nowNanos;
     destination =
-        resolver == null ? Destination.of(HostPort.parse(remote.address())) : rotation.next();
+        resolver == null ? DialTarget.of(HostPort.parse(remote.address())) : rotation.next();
     PeerSession next = network.newSession(this);
     boolean receivesEntries = network.identity().self().side() == Side.RECEIVING;
     channel = channels.open(destination, receivesEntries ? network.monitor(next) : null);
@@ -307,13 +307,13 @@ final class Dialer implements PeerSession.Owner {
    * Lists the addresses in sorted order, so that the same addresses always give the same text and
    * are logged only once.
    */
-  private String notFoundMessage(List<Destination> addresses) {
+  private String notFoundMessage(List<DialTarget> addresses) {
     int unlisted = Math.max(0, addresses.size() - MAX_LISTED_ADDRESSES);
     return "not found at any address in "
         + addressesKey
         + ", which are "
         + addresses.stream()
-            .map(Destination::toString)
+            .map(DialTarget::toString)
             .sorted()
             .limit(MAX_LISTED_ADDRESSES)
             .collect(Collectors.joining(", "))

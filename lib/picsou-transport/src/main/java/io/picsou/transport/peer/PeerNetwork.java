@@ -18,7 +18,7 @@ import io.picsou.core.strategy.Strategy;
 import io.picsou.core.vouch.LogTail;
 import io.picsou.transport.NetworkCounters;
 import io.picsou.transport.Wire;
-import io.picsou.transport.address.Destination;
+import io.picsou.transport.address.DialTarget;
 import io.picsou.transport.address.DnsAddressResolver;
 import io.picsou.transport.address.PeerAddressResolver;
 import io.picsou.transport.codec.AckEncoder;
@@ -75,7 +75,7 @@ public final class PeerNetwork {
   @FunctionalInterface
   public interface ChannelFactory {
     /** Opens a channel, and installs the monitor on its connection unless that is null. */
-    ManagedChannel open(Destination destination, ArrivalMonitor arrivals);
+    ManagedChannel open(DialTarget destination, ArrivalMonitor arrivals);
   }
 
   private static final Logger LOG = LoggerFactory.getLogger(PeerNetwork.class);

@@ -7,9 +7,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class AddressRotationTest {
-  private static final Destination A1 = Destination.of(new HostPort("a", 1));
-  private static final Destination A2 = Destination.of(new HostPort("a", 2));
-  private static final Destination B1 = Destination.of(new HostPort("b", 1));
+  private static final DialTarget A1 = DialTarget.of(new HostPort("a", 1));
+  private static final DialTarget A2 = DialTarget.of(new HostPort("a", 2));
+  private static final DialTarget B1 = DialTarget.of(new HostPort("b", 1));
 
   private final AddressRotation rotation = new AddressRotation();
 
@@ -41,7 +41,7 @@ class AddressRotationTest {
 
   @Test
   void anUnresponsivePortDoesNotHideTheOthersOfItsHostForever() {
-    for (Destination expected : List.of(A1, A2, A1)) {
+    for (DialTarget expected : List.of(A1, A2, A1)) {
       rotation.begin(List.of(A1, A2));
       assertThat(rotation.next()).isEqualTo(expected);
       rotation.skipCurrentHost();
@@ -50,9 +50,9 @@ class AddressRotationTest {
 
   @Test
   void anUnresponsiveNameHidesNeitherOtherNamesNorItsOtherAddresses() {
-    Destination otherName = new Destination(B1.address(), "10.0.0.1");
-    Destination otherAddress = new Destination(A1.address(), "10.0.0.2");
-    rotation.begin(List.of(new Destination(A1.address(), "10.0.0.1"), otherName, otherAddress));
+    DialTarget otherName = new DialTarget(B1.address(), "10.0.0.1");
+    DialTarget otherAddress = new DialTarget(A1.address(), "10.0.0.2");
+    rotation.begin(List.of(new DialTarget(A1.address(), "10.0.0.1"), otherName, otherAddress));
     rotation.next();
     rotation.skipCurrentHost();
     assertThat(List.of(rotation.next(), rotation.next())).containsExactly(otherName, otherAddress);

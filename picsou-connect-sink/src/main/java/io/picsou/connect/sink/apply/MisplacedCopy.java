@@ -1,6 +1,6 @@
 package io.picsou.connect.sink.apply;
 
-import io.picsou.common.connect.Placement;
+import io.picsou.common.connect.TaskHost;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -57,9 +57,7 @@ public final class MisplacedCopy {
       // that.
       if (Files.isDirectory(copy)) {
         LOG.warn(
-            "{} lacks the earlier entries, so the task begins a new copy. {}",
-            copy,
-            Placement.RULE);
+            "{} lacks the earlier entries, so the task begins a new copy. {}", copy, TaskHost.RULE);
       }
     }
   }
@@ -73,6 +71,6 @@ public final class MisplacedCopy {
   private String describe() {
     return ("The task has begun a new copy at %s, because this worker lacked the one with the earlier"
             + " entries. That one no longer grows, or was deleted. %s If the new copy is intended, delete %s.")
-        .formatted(copy, Placement.RULE, flag);
+        .formatted(copy, TaskHost.RULE, flag);
   }
 }

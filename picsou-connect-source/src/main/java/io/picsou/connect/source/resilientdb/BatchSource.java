@@ -15,7 +15,7 @@ interface BatchSource extends AutoCloseable {
    * @param start the first batch to return; it never decreases from one call to the next
    * @param next the first batch that the caller has not seen yet
    */
-  List<Batch> from(long start, long next) throws IOException;
+  List<CommittedBatch> from(long start, long next) throws IOException;
 
   /** Returns the oldest batch from a sequence number on that is not a no-op, or null. */
   BatchId oldestFrom(long sequence) throws IOException;

@@ -56,7 +56,7 @@ final class CommitTally {
 
   /** The messages about one sequence number. */
   private static final class Slot {
-    private final Map<BatchId, Batch> proposals = new HashMap<>();
+    private final Map<BatchId, CommittedBatch> proposals = new HashMap<>();
     private final Map<Choice, Votes> commits = new HashMap<>();
     private BatchId committed;
     private long bytes;
@@ -74,21 +74,21 @@ final class CommitTally {
    * Counts a message. A replica checks a signature against the key of its signer, but accepts any
    * sender, so only the signer identifies a vote.
    */
-  void add(Message message, long signer) {
+  void add(RequestMessage message, long signer) {
     if (message.sequence() <= 0
         || message.hash().length > MAX_HASH_BYTES
         || !members.isReplica().test(signer)) {
       return;
     }
-    if (message.type() == Message.PROPOSAL && message.sequence() >= floor) {
-      addProposal(new Batch(message.sequence(), message.data(), message.hash()));
-    } else if (message.type() == Message.COMMIT && message.sender() == signer) {
+    if (message.type() == RequestMessage.PROPOSAL && message.sequence() >= floor) {
+      addProposal(new CommittedBatch(message.sequence(), message.data(), message.hash()));
+    } else if (message.type() == RequestMessage.COMMIT && message.sender() == signer) {
       addCommit(new Choice(message.view(), BatchId.of(message.sequence(), message.hash())), signer);
     }
   }
 
   /** A proposal only supplies the data for a hash, so it does not matter which replica sent it. */
-  private void addProposal(Batch batch) {
+  private void addProposal(CommittedBatch batch) {
     if (batch.isIntact()) {
       Slot slot = slot(batch.sequence());
       if (slot.proposals.putIfAbsent(batch.id(), batch) == null) {
@@ -172,8 +172,8 @@ final class CommitTally {
   }
 
   /** Returns the committed batches from a sequence number on, up to the first missing one. */
-  List<Batch> from(long sequence) {
-    List<Batch> batches = new ArrayList<>();
+  List<CommittedBatch> from(long sequence) {
+    List<CommittedBatch> batches = new ArrayList<>();
     for (long next = sequence; has(next); next++) {
       batches.add(batch(next));
     }
@@ -184,7 +184,7 @@ final class CommitTally {
     return batch(sequence) != null;
   }
 
-  private Batch batch(long sequence) {
+  private CommittedBatch batch(long sequence) {
     Slot slot = open.get(sequence);
     return slot == null || slot.committed == null ? null : slot.proposals.get(slot.committed);
   }

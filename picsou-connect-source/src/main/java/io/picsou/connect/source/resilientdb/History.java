@@ -79,8 +79,8 @@ record History(long last, BatchId anchor, BatchId origin) {
   }
 
   /** Returns the first batch of a run from {@link #start} that was read differently, or null. */
-  Batch firstConflict(List<Batch> run) {
-    for (Batch batch : known(run)) {
+  CommittedBatch firstConflict(List<CommittedBatch> run) {
+    for (CommittedBatch batch : known(run)) {
       boolean same = batch.sequence() == start() ? batch.id().equals(anchor) : batch.id().isNoOp();
       if (!same) {
         return batch;
@@ -90,11 +90,11 @@ record History(long last, BatchId anchor, BatchId origin) {
   }
 
   /** Returns the batches of a run from {@link #start} that have not been read yet. */
-  List<Batch> unread(List<Batch> run) {
+  List<CommittedBatch> unread(List<CommittedBatch> run) {
     return run.subList(known(run).size(), run.size());
   }
 
-  private List<Batch> known(List<Batch> run) {
+  private List<CommittedBatch> known(List<CommittedBatch> run) {
     return run.subList(0, (int) Math.min(run.size(), next() - start()));
   }
 

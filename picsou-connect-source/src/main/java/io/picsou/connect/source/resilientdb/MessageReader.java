@@ -22,7 +22,7 @@ final class MessageReader implements AutoCloseable {
   /** The end of a block has the hash and the signature of its message. */
   private static final int TAIL_BYTES = 512;
 
-  private final LogDirectory directory;
+  private final ReplicaDirectory directory;
   private final Consumer<String> onDamage;
 
   /** The current file, or null before the first one is opened. */
@@ -41,7 +41,7 @@ final class MessageReader implements AutoCloseable {
   private boolean damaged;
 
   /** A message, and the ID of the node that signed it. */
-  record Signed(Message message, long signer) {}
+  record Signed(RequestMessage message, long signer) {}
 
   private static final class DamageException extends IOException {
     private static final long serialVersionUID = 1L;
@@ -56,7 +56,7 @@ final class MessageReader implements AutoCloseable {
    *     the next file.
    */
   MessageReader(Path directory, Consumer<String> onDamage) {
-    this.directory = new LogDirectory(directory);
+    this.directory = new ReplicaDirectory(directory);
     this.onDamage = onDamage;
   }
 
@@ -98,7 +98,7 @@ final class MessageReader implements AutoCloseable {
   }
 
   private boolean open(LogFile next) throws IOException {
-    Object found = next == null ? null : LogDirectory.key(next.path());
+    Object found = next == null ? null : ReplicaDirectory.key(next.path());
     if (found == null) {
       return false;
     }
@@ -183,8 +183,8 @@ final class MessageReader implements AutoCloseable {
     List<Signed> messages = new ArrayList<>();
     try {
       for (int i = 0; i < records.size(); i += 2) {
-        Message message = Message.parse(records.get(i));
-        Message.signer(records.get(i + 1))
+        RequestMessage message = RequestMessage.parse(records.get(i));
+        RequestMessage.signer(records.get(i + 1))
             .ifPresent(signer -> messages.add(new Signed(message, signer)));
       }
     } catch (IOException e) {

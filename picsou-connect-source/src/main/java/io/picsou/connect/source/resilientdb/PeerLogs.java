@@ -39,12 +39,12 @@ final class PeerLogs implements AutoCloseable {
   }
 
   /** Returns the batches after a history on which enough logs agree. */
-  List<Batch> after(History history) {
+  List<CommittedBatch> after(History history) {
     findings.clear();
-    List<List<Batch>> runs = new ArrayList<>();
+    List<List<CommittedBatch>> runs = new ArrayList<>();
     logs.forEach(log -> runs.add(unread(log, history)));
-    List<Batch> agreed = new ArrayList<>();
-    for (List<List<Batch>> group = largestGroup(runs, 0);
+    List<CommittedBatch> agreed = new ArrayList<>();
+    for (List<List<CommittedBatch>> group = largestGroup(runs, 0);
         group.size() > members.faults();
         group = largestGroup(group, agreed.size())) {
       agreed.add(group.get(0).get(agreed.size()));
@@ -53,9 +53,10 @@ final class PeerLogs implements AutoCloseable {
   }
 
   /** Returns the largest set of runs that have the same batch at an index. */
-  private static List<List<Batch>> largestGroup(List<List<Batch>> runs, int index) {
-    Map<BatchId, List<List<Batch>>> groups = new HashMap<>();
-    for (List<Batch> run : runs) {
+  private static List<List<CommittedBatch>> largestGroup(
+      List<List<CommittedBatch>> runs, int index) {
+    Map<BatchId, List<List<CommittedBatch>>> groups = new HashMap<>();
+    for (List<CommittedBatch> run : runs) {
       if (index < run.size()) {
         groups.computeIfAbsent(run.get(index).id(), unused -> new ArrayList<>()).add(run);
       }
@@ -64,11 +65,11 @@ final class PeerLogs implements AutoCloseable {
   }
 
   /** A log that is unreadable or has another history does not count, but is no error. */
-  private List<Batch> unread(ReplicaLog log, History history) {
-    List<Batch> unread = List.of();
+  private List<CommittedBatch> unread(ReplicaLog log, History history) {
+    List<CommittedBatch> unread = List.of();
     String finding;
     try {
-      List<Batch> run = log.from(history.start(), history.next());
+      List<CommittedBatch> run = log.from(history.start(), history.next());
       if (history.firstConflict(run) != null) {
         finding = "belongs to another history";
       } else {

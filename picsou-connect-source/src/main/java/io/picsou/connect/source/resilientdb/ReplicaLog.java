@@ -41,7 +41,7 @@ final class ReplicaLog implements BatchSource {
   }
 
   @Override
-  public synchronized List<Batch> from(long start, long next) throws IOException {
+  public synchronized List<CommittedBatch> from(long start, long next) throws IOException {
     try {
       return read(start, next);
     } catch (IOException e) {
@@ -51,7 +51,7 @@ final class ReplicaLog implements BatchSource {
     }
   }
 
-  private List<Batch> read(long start, long next) throws IOException {
+  private List<CommittedBatch> read(long start, long next) throws IOException {
     if (messages != null && messages.isReplaced()) {
       release();
     }

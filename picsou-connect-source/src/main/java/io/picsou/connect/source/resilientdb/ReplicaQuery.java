@@ -56,7 +56,7 @@ final class ReplicaQuery implements BatchSource {
   private int batchesPerQuery;
 
   /** The last response, if it was large and had no new batch. Otherwise it is empty. */
-  private List<Batch> repeat = List.of();
+  private List<CommittedBatch> repeat = List.of();
 
   private long repeatUntilNanos;
 
@@ -82,17 +82,17 @@ final class ReplicaQuery implements BatchSource {
 
   /** One process answers a query, so the batches of one response belong to one history. */
   @Override
-  public List<Batch> from(long start, long next) throws IOException {
+  public List<CommittedBatch> from(long start, long next) throws IOException {
     if (!repeat.isEmpty() && System.nanoTime() - repeatUntilNanos < 0 && batch(next) == null) {
       return repeat;
     }
     repeat = List.of();
-    byte[] answer = send(Message.query(start, next + batchesPerQuery - 1));
+    byte[] answer = send(RequestMessage.query(start, next + batchesPerQuery - 1));
     while (answer == null && batchesPerQuery > 1) {
       batchesPerQuery /= 2;
-      answer = send(Message.query(start, next + batchesPerQuery - 1));
+      answer = send(RequestMessage.query(start, next + batchesPerQuery - 1));
     }
-    List<Batch> run = parse(answer, start);
+    List<CommittedBatch> run = parse(answer, start);
     batchesPerQuery =
         answer.length > LARGE_ANSWER
             ? Math.max(1, batchesPerQuery / 2)
@@ -107,7 +107,7 @@ final class ReplicaQuery implements BatchSource {
   @Override
   public BatchId oldestFrom(long sequence) throws IOException {
     for (long each = sequence; each <= sequence + MAX_NO_OPS; each++) {
-      Batch batch = batch(each);
+      CommittedBatch batch = batch(each);
       if (batch == null || !batch.id().isNoOp()) {
         return batch == null ? null : batch.id();
       }
@@ -139,8 +139,8 @@ final class ReplicaQuery implements BatchSource {
     return 0;
   }
 
-  private Batch batch(long sequence) throws IOException {
-    List<Batch> run = parse(send(Message.query(sequence, sequence)), sequence);
+  private CommittedBatch batch(long sequence) throws IOException {
+    List<CommittedBatch> run = parse(send(RequestMessage.query(sequence, sequence)), sequence);
     return run.isEmpty() ? null : run.get(0);
   }
 
@@ -150,13 +150,13 @@ final class ReplicaQuery implements BatchSource {
    *
    * @param answer null if the response was too large
    */
-  private List<Batch> parse(byte[] answer, long start) throws IOException {
+  private List<CommittedBatch> parse(byte[] answer, long start) throws IOException {
     if (answer == null) {
       throw RsmException.fatal(
           "%s answers with more than %d bytes for batch %d. Check that %s names a replica."
               .formatted(this, MAX_ANSWER, start, ResilientDbConfig.ENDPOINT));
     }
-    List<Batch> run = Message.answer(answer);
+    List<CommittedBatch> run = RequestMessage.answer(answer);
     for (int i = 0; i < run.size(); i++) {
       if (run.get(i).sequence() != start + i) {
         throw RsmException.fatal(

@@ -65,7 +65,7 @@ final class ResilientDbLogReader implements CommittedLogReader {
   private String outage;
 
   /** A batch, and the history that ends with it. */
-  private record Accepted(Batch batch, History history) {}
+  private record Accepted(CommittedBatch batch, History history) {}
 
   ResilientDbLogReader(ResilientDbConfig config, LogPosition after) {
     this.history = History.at(after);
@@ -97,10 +97,10 @@ final class ResilientDbLogReader implements CommittedLogReader {
 
   private void fetch() {
     try {
-      List<Batch> run = source.from(history.start(), history.next());
+      List<CommittedBatch> run = source.from(history.start(), history.next());
       long missing = history.start() + run.size();
       verifyHistory(run, missing);
-      List<Batch> unread = history.unread(run);
+      List<CommittedBatch> unread = history.unread(run);
       if (unread.isEmpty()) {
         unread = closeGap(missing);
       } else {
@@ -122,8 +122,8 @@ final class ResilientDbLogReader implements CommittedLogReader {
    * Fails if the source has another history. The anchor decides that. Without it, a replica that is
    * recovering and one of a new cluster differ only in their oldest batches.
    */
-  private void verifyHistory(List<Batch> run, long missing) throws IOException {
-    Batch conflict = history.firstConflict(run);
+  private void verifyHistory(List<CommittedBatch> run, long missing) throws IOException {
+    CommittedBatch conflict = history.firstConflict(run);
     if (conflict != null) {
       throw otherHistory(conflict.sequence());
     }
@@ -161,7 +161,7 @@ final class ResilientDbLogReader implements CommittedLogReader {
    *
    * @throws RsmException if the gap has lasted for the stall timeout
    */
-  private List<Batch> closeGap(long missing) throws IOException {
+  private List<CommittedBatch> closeGap(long missing) throws IOException {
     long later = source.laterThan(missing);
     long now = System.nanoTime();
     if (later == 0) {
@@ -175,7 +175,7 @@ final class ResilientDbLogReader implements CommittedLogReader {
     }
     long age = now - gapNanos;
     if (peers != null && (readingPeers || age >= Math.min(stallNanos, PEER_DELAY_NANOS))) {
-      List<Batch> found = peers.after(history);
+      List<CommittedBatch> found = peers.after(history);
       if (!found.isEmpty()) {
         LOG.info(
             "{} has a gap; reading batches {} to {} from the logs of its peers",
@@ -210,8 +210,8 @@ final class ResilientDbLogReader implements CommittedLogReader {
    * Queues intact batches. A damaged batch is reported only after those before it have been
    * returned.
    */
-  private void accept(List<Batch> batches) {
-    for (Batch batch : batches) {
+  private void accept(List<CommittedBatch> batches) {
+    for (CommittedBatch batch : batches) {
       if (!batch.isIntact()) {
         break;
       }

@@ -43,8 +43,8 @@ class CorruptInputTest {
     }
   }
 
-  private static String describe(Batch batch) {
-    return batch.sequence() + "\t" + HexFormat.of().formatHex(Batch.sha256(batch.data()));
+  private static String describe(CommittedBatch batch) {
+    return batch.sequence() + "\t" + HexFormat.of().formatHex(CommittedBatch.sha256(batch.data()));
   }
 
   /** Each element says whether a batch is a no-op. */
@@ -53,7 +53,7 @@ class CorruptInputTest {
     History history = History.at(LogPosition.START);
     for (boolean noOp : noOps) {
       byte[] data = noOp ? new byte[0] : new byte[] {(byte) history.next()};
-      history = history.append(Batch.of(history.next(), data).id());
+      history = history.append(CommittedBatch.of(history.next(), data).id());
     }
     assertThat(History.at(new LogPosition(history.last(), history.marks()))).isEqualTo(history);
   }

@@ -18,7 +18,7 @@ import java.util.TreeMap;
  */
 public final class FakeReplica implements AutoCloseable {
   private final ServerSocket server;
-  private final NavigableMap<Long, Batch> executed = new TreeMap<>();
+  private final NavigableMap<Long, CommittedBatch> executed = new TreeMap<>();
   private boolean withHashes = true;
   private int cuts;
   private long largestRange;
@@ -39,7 +39,7 @@ public final class FakeReplica implements AutoCloseable {
     execute(MadeBatches.of(seed, last).subList(first - 1, last));
   }
 
-  synchronized void execute(List<Batch> batches) {
+  synchronized void execute(List<CommittedBatch> batches) {
     batches.forEach(batch -> executed.put(batch.sequence(), batch));
   }
 
@@ -49,7 +49,7 @@ public final class FakeReplica implements AutoCloseable {
   }
 
   /** Replaces all batches between two queries. */
-  synchronized void become(List<Batch> batches) {
+  synchronized void become(List<CommittedBatch> batches) {
     restart();
     execute(batches);
   }
@@ -60,7 +60,7 @@ public final class FakeReplica implements AutoCloseable {
   }
 
   /** Executes a batch under another number than its own. */
-  synchronized void misplace(long sequence, Batch batch) {
+  synchronized void misplace(long sequence, CommittedBatch batch) {
     executed.put(sequence, batch);
   }
 
@@ -123,7 +123,7 @@ public final class FakeReplica implements AutoCloseable {
 
   private synchronized byte[] answer(long from, long to) {
     largestRange = Math.max(largestRange, to - from + 1);
-    List<Batch> found = new ArrayList<>();
+    List<CommittedBatch> found = new ArrayList<>();
     for (long next = from; next <= to && executed.containsKey(next); next++) {
       found.add(executed.get(next));
     }

@@ -15,13 +15,13 @@ public final class MadeBatches {
   private MadeBatches() {}
 
   /** Generates batches from sequence number 1. Every tenth is a no-op from a view change. */
-  public static List<Batch> of(long seed, int count) {
+  public static List<CommittedBatch> of(long seed, int count) {
     Random random = new Random(seed);
-    List<Batch> batches = new ArrayList<>();
+    List<CommittedBatch> batches = new ArrayList<>();
     for (int sequence = 1; sequence <= count; sequence++) {
       byte[] data = new byte[sequence % 10 == 0 ? 0 : 1 + random.nextInt(5000)];
       random.nextBytes(data);
-      batches.add(Batch.of(sequence, data));
+      batches.add(CommittedBatch.of(sequence, data));
     }
     return batches;
   }
@@ -31,10 +31,10 @@ public final class MadeBatches {
     return of(seed, count).stream().map(batch -> ByteBuffer.wrap(batch.data())).toList();
   }
 
-  static byte[] message(int type, Batch batch, long view, int sender) {
+  static byte[] message(int type, CommittedBatch batch, long view, int sender) {
     return encode(out -> {
       out.writeInt32(1, type);
-      if (type == Message.PROPOSAL) {
+      if (type == RequestMessage.PROPOSAL) {
         out.writeByteArray(2, batch.data());
       }
       out.writeUInt64(4, view);
@@ -60,17 +60,17 @@ public final class MadeBatches {
    *
    * @param withHashes false for releases up to 1.7
    */
-  static byte[] answer(List<Batch> batches, boolean withHashes) {
+  static byte[] answer(List<CommittedBatch> batches, boolean withHashes) {
     byte[] response =
         encode(out -> {
-          for (Batch batch : batches) {
+          for (CommittedBatch batch : batches) {
             out.writeByteArray(1, encode(request -> write(batch, withHashes, request)));
           }
         });
     return batches.isEmpty() ? response : encode(out -> out.writeByteArray(1, response));
   }
 
-  private static void write(Batch batch, boolean withHash, CodedOutputStream out)
+  private static void write(CommittedBatch batch, boolean withHash, CodedOutputStream out)
       throws IOException {
     if (batch.data().length > 0) {
       out.writeByteArray(2, batch.data());

@@ -36,7 +36,7 @@ class RecordedQueriesIT {
 
   private void become(String scenario, int number) throws IOException {
     byte[] answer = file(scenario, "replica-" + number + "-from-1.answer");
-    replica.become(Message.answer(Arrays.copyOfRange(answer, Long.BYTES, answer.length)));
+    replica.become(RequestMessage.answer(Arrays.copyOfRange(answer, Long.BYTES, answer.length)));
     if (scenario.startsWith("1.7")) {
       replica.omitHashes();
     }
@@ -60,7 +60,7 @@ class RecordedQueriesIT {
   void theFakeAnswersAsTheRealReplicaDid(String scenario, int number, int from) throws Exception {
     become(scenario, number);
     byte[] request = file(scenario, "from-" + from + ".request");
-    assertThat(MadeBatches.framed(Message.query(from, from + 255L))).isEqualTo(request);
+    assertThat(MadeBatches.framed(RequestMessage.query(from, from + 255L))).isEqualTo(request);
     try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), replica.port())) {
       socket.setSoTimeout(20_000);
       socket.getOutputStream().write(request);

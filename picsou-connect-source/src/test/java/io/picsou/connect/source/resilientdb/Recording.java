@@ -59,7 +59,7 @@ final class Recording implements AutoCloseable {
     Frame frame = reader.read(1, Duration.ofMillis(20));
     if (frame != null) {
       for (Entry entry : frame.entries()) {
-        String hash = HexFormat.of().formatHex(Batch.sha256(entry.payload()));
+        String hash = HexFormat.of().formatHex(CommittedBatch.sha256(entry.payload()));
         delivered.add(entry.sequence() + "\t" + hash);
       }
       position = new LogPosition(frame.last(), reader.marks(frame.last()));

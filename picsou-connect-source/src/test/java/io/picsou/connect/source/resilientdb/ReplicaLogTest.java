@@ -89,19 +89,21 @@ class ReplicaLogTest {
     return MadeBatches.framed(MadeBatches.framed(message, signature));
   }
 
-  private static byte[] proposal(Batch batch, int view) {
-    return block(MadeBatches.message(Message.PROPOSAL, batch, view, 1), MadeBatches.signature(1));
+  private static byte[] proposal(CommittedBatch batch, int view) {
+    return block(
+        MadeBatches.message(RequestMessage.PROPOSAL, batch, view, 1), MadeBatches.signature(1));
   }
 
-  private static byte[] commit(Batch batch, int view, int sender) {
+  private static byte[] commit(CommittedBatch batch, int view, int sender) {
     return block(
-        MadeBatches.message(Message.COMMIT, batch, view, sender), MadeBatches.signature(sender));
+        MadeBatches.message(RequestMessage.COMMIT, batch, view, sender),
+        MadeBatches.signature(sender));
   }
 
   /** All messages about some batches, with the commits in any order. */
-  private void commitAll(List<Batch> batches) throws IOException {
+  private void commitAll(List<CommittedBatch> batches) throws IOException {
     List<byte[]> commits = new ArrayList<>();
-    for (Batch batch : batches) {
+    for (CommittedBatch batch : batches) {
       append(proposal(batch, 1));
       for (int sender = 1; sender <= REPLICAS; sender++) {
         commits.add(commit(batch, 1, sender));
@@ -132,7 +134,7 @@ class ReplicaLogTest {
 
   @Test
   void readsWhatCommittedInOrderOverAllFiles() throws Exception {
-    List<Batch> batches = MadeBatches.of(SEED, 100);
+    List<CommittedBatch> batches = MadeBatches.of(SEED, 100);
     openReader(LogPosition.START);
     readAll();
     for (int first = 1; first < 100; first += 20) {
@@ -157,7 +159,7 @@ class ReplicaLogTest {
   /** A replica writes such a file if there were no messages between two checkpoints. */
   @Test
   void skipsFilesWithoutMessages() throws Exception {
-    List<Batch> batches = MadeBatches.of(SEED, 20);
+    List<CommittedBatch> batches = MadeBatches.of(SEED, 20);
     beginFile();
     openReader(LogPosition.START);
     readAll();
@@ -193,10 +195,11 @@ class ReplicaLogTest {
    */
   @Test
   void keepsABatchForWhichALaterViewCommitsAFiller() throws Exception {
-    List<Batch> batches = MadeBatches.of(SEED, 2);
+    List<CommittedBatch> batches = MadeBatches.of(SEED, 2);
     beginFile();
     commitAll(batches.subList(0, 1));
-    Batch filler = new Batch(1, new byte[0], "null1".getBytes(StandardCharsets.US_ASCII));
+    CommittedBatch filler =
+        new CommittedBatch(1, new byte[0], "null1".getBytes(StandardCharsets.US_ASCII));
     append(proposal(filler, 2));
     for (int sender = 1; sender <= REPLICAS; sender++) {
       append(commit(filler, 2, sender));
@@ -209,8 +212,9 @@ class ReplicaLogTest {
 
   @Test
   void leavesOutAProposalThatNeverCommitted() throws Exception {
-    List<Batch> batches = MadeBatches.of(SEED, 3);
-    Batch loser = new Batch(2, new byte[] {1}, Batch.sha256(new byte[] {1}));
+    List<CommittedBatch> batches = MadeBatches.of(SEED, 3);
+    CommittedBatch loser =
+        new CommittedBatch(2, new byte[] {1}, CommittedBatch.sha256(new byte[] {1}));
     beginFile();
     commitAll(batches.subList(0, 1));
     append(proposal(loser, 1));
@@ -242,7 +246,7 @@ class ReplicaLogTest {
   })
   void countsOnlyCommitsThatDifferentReplicasSigned(String senders, String signers)
       throws Exception {
-    Batch forged = Batch.of(1, new byte[] {1});
+    CommittedBatch forged = CommittedBatch.of(1, new byte[] {1});
     beginFile();
     append(proposal(forged, 1));
     for (int i = 0; i < 3; i++) {
@@ -250,7 +254,7 @@ class ReplicaLogTest {
       int signer = Integer.parseInt(signers.split(" ", -1)[i]);
       // This signature names the sender, but has no bytes.
       byte[] empty = {8, 2, 16, (byte) sender};
-      byte[] message = MadeBatches.message(Message.COMMIT, forged, 1, sender);
+      byte[] message = MadeBatches.message(RequestMessage.COMMIT, forged, 1, sender);
       append(block(message, signer == 0 ? empty : MadeBatches.signature(signer)));
     }
     commitAll(MadeBatches.of(SEED, 2));
@@ -261,9 +265,10 @@ class ReplicaLogTest {
 
   @Test
   void countsTheCommitsOfTheListedReplicas() throws Exception {
-    Batch batch = MadeBatches.of(SEED, 1).get(0);
+    CommittedBatch batch = MadeBatches.of(SEED, 1).get(0);
     beginFile();
-    append(block(MadeBatches.message(Message.PROPOSAL, batch, 1, 5), MadeBatches.signature(5)));
+    append(
+        block(MadeBatches.message(RequestMessage.PROPOSAL, batch, 1, 5), MadeBatches.signature(5)));
     for (int sender = 6; sender <= 8; sender++) {
       append(commit(batch, 1, sender));
     }
@@ -274,9 +279,9 @@ class ReplicaLogTest {
 
   @Test
   void ignoresAProposalWithTheRightHashAndOtherData() throws Exception {
-    List<Batch> batches = MadeBatches.of(SEED, 1);
+    List<CommittedBatch> batches = MadeBatches.of(SEED, 1);
     beginFile();
-    append(proposal(new Batch(1, new byte[] {1}, batches.get(0).hash()), 1));
+    append(proposal(new CommittedBatch(1, new byte[] {1}, batches.get(0).hash()), 1));
     commitAll(batches);
     openReader(LogPosition.START);
     readAll();
@@ -296,12 +301,12 @@ class ReplicaLogTest {
   /** Replicas vote for such a proposal of a restarted primary, and then ignore the result. */
   @Test
   void keepsTheLastBatchIfAnotherGetsAQuorumForItsNumber() throws Exception {
-    List<Batch> batches = MadeBatches.of(SEED, 5);
+    List<CommittedBatch> batches = MadeBatches.of(SEED, 5);
     beginFile();
     commitAll(batches.subList(0, 3));
     openReader(LogPosition.START);
     readAll();
-    commitAll(List.of(Batch.of(3, new byte[] {1})));
+    commitAll(List.of(CommittedBatch.of(3, new byte[] {1})));
     commitAll(batches.subList(3, 5));
     readAll();
     assertRead(1, 5);
@@ -310,7 +315,7 @@ class ReplicaLogTest {
   @ParameterizedTest
   @CsvSource({"1, 0", "1, 12", "7, 0", "7, 8"})
   void stopsWhereTheClusterUsesItsNumbersAgain(int firstReused, int resumeAfter) throws Exception {
-    List<Batch> batches = MadeBatches.of(SEED, 12);
+    List<CommittedBatch> batches = MadeBatches.of(SEED, 12);
     beginFile();
     commitAll(batches.subList(0, 5));
     finishFile(1, 5);
@@ -318,7 +323,7 @@ class ReplicaLogTest {
     commitAll(batches.subList(5, 12));
     finishFile(6, 12);
     beginFile();
-    for (Batch batch : MadeBatches.of(SEED + 1, 20).subList(firstReused - 1, 20)) {
+    for (CommittedBatch batch : MadeBatches.of(SEED + 1, 20).subList(firstReused - 1, 20)) {
       commitAll(List.of(batch));
     }
     openReader(new LogPosition(resumeAfter, Map.of()));
@@ -351,7 +356,7 @@ class ReplicaLogTest {
 
   @Test
   void waitsForTheRestOfARecordThatIsCutShort() throws Exception {
-    List<Batch> batches = MadeBatches.of(SEED, 1);
+    List<CommittedBatch> batches = MadeBatches.of(SEED, 1);
     beginFile();
     append(proposal(batches.get(0), 1));
     append(commit(batches.get(0), 1, 1));
@@ -371,7 +376,7 @@ class ReplicaLogTest {
 
   @Test
   void reportsDamageAndGaps() throws Exception {
-    List<Batch> batches = MadeBatches.of(SEED, 3);
+    List<CommittedBatch> batches = MadeBatches.of(SEED, 3);
     beginFile();
     commitAll(batches.subList(0, 1));
     commitAll(batches.subList(2, 3));

@@ -195,11 +195,11 @@ class ResilientDbQueryIT {
   @Test
   void followsAndRecognizesAClusterAfterALargeBatch() throws Exception {
     byte[] large = new byte[100_000];
-    replica.execute(List.of(Batch.of(1, large)));
+    replica.execute(List.of(CommittedBatch.of(1, large)));
     open();
     readTo(1);
     assertThat(readOnce()).isFalse();
-    replica.execute(List.of(Batch.of(2, large)));
+    replica.execute(List.of(CommittedBatch.of(2, large)));
     readTo(2);
     assertThat(readOnce()).isFalse();
     replica.become(MadeBatches.of(SEED, 2));
@@ -239,10 +239,10 @@ class ResilientDbQueryIT {
 
   @Test
   void refusesABatchThatWasChanged() {
-    List<Batch> batches = MadeBatches.of(SEED, 5);
+    List<CommittedBatch> batches = MadeBatches.of(SEED, 5);
     byte[] changed = batches.get(3).data().clone();
     changed[0]++;
-    batches.set(3, new Batch(4, changed, batches.get(3).hash()));
+    batches.set(3, new CommittedBatch(4, changed, batches.get(3).hash()));
     replica.execute(batches);
     open();
     assertThatThrownBy(() -> readTo(5)).hasMessageContaining("wrong batch 4");

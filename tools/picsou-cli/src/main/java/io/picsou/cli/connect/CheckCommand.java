@@ -7,12 +7,12 @@ import io.picsou.standby.pair.check.Preflight;
 import io.picsou.standby.pair.control.LinkPaths;
 import io.picsou.standby.pair.control.PairSession;
 import io.picsou.standby.pair.control.PairWorkers;
-import io.picsou.standby.pair.control.Placement;
+import io.picsou.standby.pair.control.TaskPlacement;
 import io.picsou.standby.pair.manifest.Manifests;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.progress.ProgressOutput;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import java.io.PrintWriter;
@@ -73,24 +73,24 @@ final class CheckCommand implements Callable<Integer> {
     List<Finding> ofStandbys = new ArrayList<>();
     PrintWriter out = spec.commandLine().getOut();
     Preflight preflight = workers.preflight();
-    List<Placement.Risk> risks = new ArrayList<>();
-    for (Side source : from == null ? pair.sides() : List.of(pair.side(from))) {
+    List<TaskPlacement.Risk> risks = new ArrayList<>();
+    for (PairSide source : from == null ? pair.sides() : List.of(pair.side(from))) {
       PairLink link = PairLink.withNewId(pair, source, pair.other(source), false);
       preflight.check(link);
       if (!preflight.sawUnreachableSide()) {
         ofStandbys.addAll(session.checkStandby(link));
       }
       Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);
-      for (Side side : preflight.sidesWithWorkers()) {
+      for (PairSide side : preflight.sidesWithWorkers()) {
         found.putAll(workers.observe(link, side));
       }
-      risks.addAll(new Placement(link, found, LinkPaths.UNKNOWN).risks());
+      risks.addAll(new TaskPlacement(link, found, LinkPaths.UNKNOWN).risks());
     }
     List<Finding> findings = new ArrayList<>(preflight.findings());
     findings.addAll(ofStandbys);
     findings.forEach(out::println);
     ExpiryCheck expiry = new ExpiryCheck(Instant.now());
-    for (Side side : pair.sides()) {
+    for (PairSide side : pair.sides()) {
       expiry.ofFiles(pair, side).forEach(out::println);
       if (preflight.sidesWithWorkers().contains(side)) {
         expiry.ofWorkers(side, workers.at(side)).forEach(out::println);

@@ -5,7 +5,7 @@ import io.picsou.cli.process.RestLogin;
 import io.picsou.cli.process.Terminal;
 import io.picsou.standby.pair.control.PairSession;
 import io.picsou.standby.pair.model.Pair;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.progress.ProgressOutput;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
@@ -39,11 +39,12 @@ final class ConnectOptions {
    *
    * @param lost the side that is expected not to answer; null if both are needed
    */
-  PairSession open(Pair pair, ProgressOutput out, Side lost, boolean dryRun) {
+  PairSession open(Pair pair, ProgressOutput out, PairSide lost, boolean dryRun) {
     return open(pair, out, lost, dryRun, /* needsWorkers= */ true);
   }
 
-  PairSession open(Pair pair, ProgressOutput out, Side lost, boolean dryRun, boolean needsWorkers) {
+  PairSession open(
+      Pair pair, ProgressOutput out, PairSide lost, boolean dryRun, boolean needsWorkers) {
     PairSession session =
         new PairSession(pair, login.security(), out, Duration.ofSeconds(timeoutSeconds), lost);
     session.allowChanges(!dryRun);

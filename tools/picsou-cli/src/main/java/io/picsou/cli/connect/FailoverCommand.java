@@ -15,7 +15,7 @@ import io.picsou.standby.pair.check.SplitCheck;
 import io.picsou.standby.pair.control.PairSession;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.progress.ProgressOutput;
 import io.picsou.standby.pair.progress.Time;
 import io.picsou.standby.planner.Refusal;
@@ -80,8 +80,8 @@ final class FailoverCommand implements Callable<Integer> {
 
   private void failOver(ProgressOutput out) throws InterruptedException {
     Pair pair = file.read();
-    Side primary = pair.side(to);
-    Side old = pair.other(primary);
+    PairSide primary = pair.side(to);
+    PairSide old = pair.other(primary);
     PairLink forward = PairLink.withNewId(pair, old, primary, false);
     PairLink reverse = PairLink.withNewId(pair, primary, old, false);
     checkUsage(forward, reverse);

@@ -3,7 +3,7 @@ package io.picsou.cli.connect;
 import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import java.util.List;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Parameters;
@@ -21,8 +21,8 @@ final class PairArguments {
   /** Returns a link with a new ID, in the selected direction. */
   PairLink link(boolean replace) {
     Pair pair = file.read();
-    Side source = pair.side(from);
-    Side target = pair.side(to);
+    PairSide source = pair.side(from);
+    PairSide target = pair.side(to);
     if (source.equals(target)) {
       throw new InvalidConfigurationException(List.of("FROM and TO are both " + from));
     }

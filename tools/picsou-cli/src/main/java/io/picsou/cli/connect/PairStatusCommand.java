@@ -14,12 +14,12 @@ import io.picsou.standby.pair.check.Finding;
 import io.picsou.standby.pair.check.SplitCheck;
 import io.picsou.standby.pair.control.LinkPaths;
 import io.picsou.standby.pair.control.PairSession;
-import io.picsou.standby.pair.control.Placement;
+import io.picsou.standby.pair.control.TaskPlacement;
 import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.progress.Background;
 import io.picsou.standby.pair.progress.ProgressOutput;
 import io.picsou.standby.pair.rest.RegisteredConnector;
@@ -86,10 +86,13 @@ final class PairStatusCommand implements Callable<Integer> {
 
   private record Problem(String text) implements Response {}
 
-  private record OfEtcd(Side side, SiteStatus status) implements Response {}
+  private record OfEtcd(PairSide side, SiteStatus status) implements Response {}
 
   private record OfWorkers(
-      Side side, Side source, ConnectCluster cluster, Map<ConnectorRole, RegisteredConnector> found)
+      PairSide side,
+      PairSide source,
+      ConnectCluster cluster,
+      Map<ConnectorRole, RegisteredConnector> found)
       implements Response {}
 
   /**
@@ -106,7 +109,7 @@ final class PairStatusCommand implements Callable<Integer> {
     Pair pair = file.read();
     RestSecurity security = login.security();
     Map<String, Callable<List<Response>>> queries = new LinkedHashMap<>();
-    for (Side side : pair.sides()) {
+    for (PairSide side : pair.sides()) {
       queries.put("The etcd cluster of " + side, () -> askEtcd(pair, security, side));
       queries.put(
           "A majority of the etcd members of " + side, () -> asProblem(SplitCheck.problem(side)));
@@ -130,11 +133,11 @@ final class PairStatusCommand implements Callable<Integer> {
         pair, security, ProgressOutput.silent(), Duration.ofSeconds(timeoutSeconds), null);
   }
 
-  private static PairLink linkFrom(Pair pair, Side source) {
+  private static PairLink linkFrom(Pair pair, PairSide source) {
     return PairLink.withNewId(pair, source, pair.other(source), false);
   }
 
-  private List<Response> askEtcd(Pair pair, RestSecurity security, Side side)
+  private List<Response> askEtcd(Pair pair, RestSecurity security, PairSide side)
       throws InterruptedException {
     try (PairSession session = open(pair, security)) {
       PairLink link =
@@ -187,11 +190,11 @@ final class PairStatusCommand implements Callable<Integer> {
         .run(Map.of("The etcd clusters", query)).stream().findFirst().orElse(Filling.UNKNOWN);
   }
 
-  private List<Response> askWorkers(Pair pair, RestSecurity security, Side side)
+  private List<Response> askWorkers(Pair pair, RestSecurity security, PairSide side)
       throws InterruptedException {
     List<Response> responses = new ArrayList<>();
     try (PairSession session = open(pair, security)) {
-      for (Side source : pair.sides()) {
+      for (PairSide source : pair.sides()) {
         responses.add(
             new OfWorkers(
                 side,
@@ -205,7 +208,7 @@ final class PairStatusCommand implements Callable<Integer> {
 
   private PairReport report(Pair pair, List<Response> responses, List<String> problems)
       throws InterruptedException {
-    Map<Side, SiteStatus> sites = new HashMap<>();
+    Map<PairSide, SiteStatus> sites = new HashMap<>();
     for (Response each : responses) {
       if (each instanceof OfEtcd etcd) {
         sites.put(etcd.side(), etcd.status());
@@ -213,7 +216,7 @@ final class PairStatusCommand implements Callable<Integer> {
         problems.add(problem.text());
       }
     }
-    List<Side> primaries =
+    List<PairSide> primaries =
         pair.sides().stream()
             .filter(side -> isPrimary(sites.get(side), sites.get(pair.other(side))))
             .toList();
@@ -240,7 +243,7 @@ final class PairStatusCommand implements Callable<Integer> {
       checkCopy(link, copy, filling, problems);
     }
     Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);
-    Map<Side, ConnectCluster> clusters = new HashMap<>();
+    Map<PairSide, ConnectCluster> clusters = new HashMap<>();
     for (Response each : responses) {
       if (each instanceof OfWorkers workers && workers.source().equals(link.from())) {
         found.putAll(workers.found());
@@ -259,7 +262,8 @@ final class PairStatusCommand implements Callable<Integer> {
     problems.addAll(PairReport.problemsOf(found.values()));
     Background<List<String>> warnings =
         new Background<>(() -> askWarnings(link, clusters, sites.size() == 2));
-    Placement placement = new Placement(link, found, askPaths(clusters.get(link.to()), found));
+    TaskPlacement placement =
+        new TaskPlacement(link, found, askPaths(clusters.get(link.to()), found));
     boolean hasCopy = copy != null && copy.isStandby();
     return new PairReport(
         link.from().name(),
@@ -269,7 +273,7 @@ final class PairStatusCommand implements Callable<Integer> {
         placement.survives(),
         problems,
         Stream.concat(
-                placement.risks().stream().map(Placement.Risk::text),
+                placement.risks().stream().map(TaskPlacement.Risk::text),
                 placement.missingReports().stream())
             .toList(),
         warnings.await(Duration.ofSeconds(timeoutSeconds + 1)).orElse(List.of()));
@@ -277,11 +281,11 @@ final class PairStatusCommand implements Callable<Integer> {
 
   /** Asks only the servers that have answered. A check that fails does not affect the exit code. */
   private List<String> askWarnings(
-      PairLink link, Map<Side, ConnectCluster> clusters, boolean etcdAnswers)
+      PairLink link, Map<PairSide, ConnectCluster> clusters, boolean etcdAnswers)
       throws InterruptedException {
     ExpiryCheck expiry = new ExpiryCheck(Instant.now());
     Map<String, Callable<List<Finding>>> queries = new LinkedHashMap<>();
-    for (Side side : link.pair().sides()) {
+    for (PairSide side : link.pair().sides()) {
       queries.put("The files of " + side, () -> expiry.ofFiles(link.pair(), side));
       if (clusters.containsKey(side)) {
         queries.put("The workers of " + side, () -> expiry.ofWorkers(side, clusters.get(side)));

@@ -12,7 +12,7 @@ import io.picsou.standby.pair.check.SplitCheck;
 import io.picsou.standby.pair.control.PairSession;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.progress.ProgressOutput;
 import io.picsou.standby.pair.progress.Time;
 import java.io.PrintWriter;
@@ -92,7 +92,7 @@ final class PairVerifyCommand implements Callable<Integer> {
 
   private static PairLink direction(Pair pair, PairSession session) throws InterruptedException {
     List<PairLink> links = new ArrayList<>();
-    for (Side side : pair.sides()) {
+    for (PairSide side : pair.sides()) {
       PairLink link =
           session
               .logNames()

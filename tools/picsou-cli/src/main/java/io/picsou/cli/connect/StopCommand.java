@@ -8,7 +8,7 @@ import io.picsou.standby.pair.control.PairSession;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.progress.ProgressOutput;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -46,13 +46,13 @@ final class StopCommand implements Callable<Integer> {
       throw RsmException.fatal(
           ("The connectors are declared in %s, so a deployment would undo this command. Nothing was changed."
                   + " Stop them with the tool that deploys them, as by Strimzi's state: stopped. To remove them, delete their files.")
-              .formatted(Side.MANIFEST_DIRECTORY));
+              .formatted(PairSide.MANIFEST_DIRECTORY));
     }
     try (ProgressOutput out = options.begin();
         PairSession session = options.open(pair, out, null, /* dryRun= */ false)) {
       Set<String> problems = new HashSet<>();
       List<PairConnectors> own = new ArrayList<>();
-      for (Side from : pair.sides()) {
+      for (PairSide from : pair.sides()) {
         own.addAll(
             find(session, PairLink.withNewId(pair, from, pair.other(from), false), problems));
       }
@@ -99,7 +99,7 @@ final class StopCommand implements Callable<Integer> {
       PairSession session, PairLink direction, Set<String> problems) throws InterruptedException {
     List<PairConnectors> own = new ArrayList<>();
     Set<String> ownLinks = new HashSet<>();
-    for (Side side : List.of(direction.to(), direction.from())) {
+    for (PairSide side : List.of(direction.to(), direction.from())) {
       PairConnectors connectors = session.find(direction, side);
       if (connectors == null) {
         problems.add(session.outage(side));

@@ -9,7 +9,7 @@ import static io.picsou.etcd.client.EtcdConfig.SSL_KEY;
 import static io.picsou.etcd.client.EtcdConfig.USER;
 
 import io.picsou.cli.process.Terminal;
-import io.picsou.standby.mirror.MirrorEnd;
+import io.picsou.standby.failover.ClusterAccess;
 import java.io.Console;
 import java.util.HashMap;
 import java.util.Map;
@@ -147,7 +147,7 @@ public abstract class EtcdLogin {
    *
    * @param label the name of the addresses in the command's usage text
    */
-  public MirrorEnd connect(String label, String addresses) {
+  public ClusterAccess connect(String label, String addresses) {
     Map<String, String> settings = given();
     boolean tls = Stream.of(SSL_CA, SSL_CERTIFICATE, SSL_KEY).anyMatch(settings::containsKey);
     settings.put(ENDPOINTS, tls ? withTls(addresses) : addresses);
@@ -156,7 +156,7 @@ public abstract class EtcdLogin {
     } else {
       settings.remove(PASSWORD);
     }
-    return new MirrorEnd(settings, names(label));
+    return new ClusterAccess(settings, names(label));
   }
 
   /** Maps settings to the options that set them, for error messages. */

@@ -3,11 +3,11 @@ package io.picsou.cli.failover;
 import com.google.common.collect.Comparators;
 import io.picsou.etcd.client.connection.LeaseClient;
 import io.picsou.etcd.replication.records.MirrorCheckpoint;
+import io.picsou.standby.failover.ClusterAccess;
 import io.picsou.standby.failover.Replication;
 import io.picsou.standby.failover.Site;
 import io.picsou.standby.failover.Standbys;
 import io.picsou.standby.mirror.Mirror;
-import io.picsou.standby.mirror.MirrorEnd;
 import io.picsou.standby.mirror.MirrorOptions;
 import io.picsou.standby.mirror.MirrorProgress;
 import io.picsou.standby.mirror.MirrorSettings;
@@ -20,7 +20,7 @@ final class MirrorCatchUp implements Replication {
   private static final Duration LEASE_TIMEOUT = Duration.ofSeconds(15);
 
   private final Site standby;
-  private final MirrorEnd target;
+  private final ClusterAccess target;
   private final Duration timeout;
   private final Consumer<String> out;
 
@@ -38,8 +38,8 @@ final class MirrorCatchUp implements Replication {
   MirrorCatchUp(
       Site standby,
       Site primary,
-      MirrorEnd target,
-      MirrorEnd source,
+      ClusterAccess target,
+      ClusterAccess source,
       Duration timeout,
       Consumer<String> out) {
     this.standby = standby;

@@ -7,6 +7,7 @@ import io.picsou.etcd.client.connection.EtcdErrors;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.rsm.RsmException;
 import io.picsou.runner.InvalidConfigurationException;
+import io.picsou.standby.failover.ClusterAccess;
 import io.picsou.standby.failover.Executor;
 import io.picsou.standby.failover.Liveness;
 import io.picsou.standby.failover.Operator;
@@ -16,7 +17,6 @@ import io.picsou.standby.failover.Replication;
 import io.picsou.standby.failover.RevocationWait;
 import io.picsou.standby.failover.Site;
 import io.picsou.standby.failover.Standbys;
-import io.picsou.standby.mirror.MirrorEnd;
 import io.picsou.standby.pair.progress.ProgressOutput;
 import io.picsou.standby.planner.Request;
 import io.picsou.standby.promotion.Promotion;
@@ -132,8 +132,8 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
       throw new ParameterException(spec.commandLine(), "--skip drain needs --lost");
     }
     EtcdLogin login = !planned && !targetLogin.isGiven() ? sourceLogin : targetLogin;
-    MirrorEnd to = connect(login, "STANDBY", standby);
-    MirrorEnd from = planned ? connect(sourceLogin, "--source", mode.source) : null;
+    ClusterAccess to = connect(login, "STANDBY", standby);
+    ClusterAccess from = planned ? connect(sourceLogin, "--source", mode.source) : null;
     try (ProgressOutput output =
             ProgressOutput.start(spec.commandLine().getOut(), Terminal.canRedraw());
         KvClient target = new KvClient(to.config(), CONTACT_TIMEOUT, timeout());
@@ -148,7 +148,7 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
   }
 
   /** The source and its settings are null unless the switch is planned. */
-  private void run(KvClient target, MirrorEnd to, KvClient source, MirrorEnd from)
+  private void run(KvClient target, ClusterAccess to, KvClient source, ClusterAccess from)
       throws InterruptedException {
     awaitStandby(target, to);
     Standbys standbys = new Standbys(standby, target, to.config(), to.addresses());
@@ -174,7 +174,7 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
    * Waits for a standby that runs, but has no leader yet or has stalled. A wrong address or
    * certificate fails sooner.
    */
-  private void awaitStandby(KvClient etcd, MirrorEnd end) throws InterruptedException {
+  private void awaitStandby(KvClient etcd, ClusterAccess end) throws InterruptedException {
     long start = System.nanoTime();
     while (true) {
       try {
@@ -193,14 +193,14 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
     }
   }
 
-  private MirrorEnd connect(EtcdLogin login, String label, String addresses) {
-    MirrorEnd end = login.connect(label, addresses);
+  private ClusterAccess connect(EtcdLogin login, String label, String addresses) {
+    ClusterAccess end = login.connect(label, addresses);
     Map<String, String> settings = new HashMap<>(end.settings());
     settings.put(EtcdConfig.APPLIED_PREFIX, appliedPrefix);
-    return new MirrorEnd(settings, end.names());
+    return new ClusterAccess(settings, end.names());
   }
 
-  private Executor executor(Site range, MirrorEnd to, MirrorEnd from, KvClient source)
+  private Executor executor(Site range, ClusterAccess to, ClusterAccess from, KvClient source)
       throws InterruptedException {
     Site primary = null;
     if (from != null && range.isMirror()) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.keys.KeyText;
 import io.picsou.runner.InvalidConfigurationException;
+import io.picsou.standby.failover.ClusterAccess;
 import io.picsou.standby.failover.RescueFile;
 import io.picsou.standby.failover.RescueFile.Entry;
 import io.picsou.standby.failover.RescueIndex;
@@ -11,7 +12,6 @@ import io.picsou.standby.failover.RescueLoader;
 import io.picsou.standby.failover.RescueReader;
 import io.picsou.standby.failover.RescueTarget;
 import io.picsou.standby.failover.Standbys;
-import io.picsou.standby.mirror.MirrorEnd;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -91,7 +91,7 @@ public final class RescueCommand implements Callable<Integer> {
     try (RescueReader reader = open()) {
       index = new RescueIndex(reader);
     }
-    MirrorEnd end = login.connect("CLUSTER", cluster);
+    ClusterAccess end = login.connect("CLUSTER", cluster);
     try (KvClient etcd = new KvClient(end.config(), ETCD_TIMEOUT);
         RescueReader reader = open()) {
       RescueTarget target =

@@ -6,9 +6,9 @@ import io.picsou.cli.process.Interruption;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.rsm.RsmException;
 import io.picsou.runner.InvalidConfigurationException;
+import io.picsou.standby.failover.ClusterAccess;
 import io.picsou.standby.mirror.Mirror;
 import io.picsou.standby.mirror.MirrorCheck;
-import io.picsou.standby.mirror.MirrorEnd;
 import io.picsou.standby.mirror.MirrorOptions;
 import io.picsou.standby.mirror.MirrorSettings;
 import java.io.PrintWriter;
@@ -228,9 +228,9 @@ public final class MirrorCommand implements Callable<Integer> {
         replace);
   }
 
-  private static MirrorEnd with(MirrorEnd end, String setting, Object value) {
+  private static ClusterAccess with(ClusterAccess end, String setting, Object value) {
     Map<String, String> settings = new HashMap<>(end.settings());
     settings.put(setting, value.toString());
-    return new MirrorEnd(settings, end.names());
+    return new ClusterAccess(settings, end.names());
   }
 }

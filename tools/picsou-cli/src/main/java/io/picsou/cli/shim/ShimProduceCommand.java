@@ -1,6 +1,6 @@
 package io.picsou.cli.shim;
 
-import io.picsou.baseline.kafka.LogSource;
+import io.picsou.baseline.kafka.LogOpener;
 import io.picsou.baseline.kafka.ProducerSettings;
 import io.picsou.baseline.kafka.ProducerShim;
 import io.picsou.cli.process.Interruption;
@@ -27,7 +27,7 @@ final class ShimProduceCommand implements Callable<Integer> {
 
   private int run(Interruption interruption) throws Exception {
     ProducerSettings parsed = settings.read(ProducerSettings::of);
-    LogSource source = settings.read(ignored -> parsed.source());
+    LogOpener source = settings.read(ignored -> parsed.source());
     ProducerShim shim = ProducerShim.start(parsed, source);
     ShimRun.View view =
         new ShimRun.View(

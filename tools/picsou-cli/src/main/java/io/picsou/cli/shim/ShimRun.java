@@ -3,7 +3,7 @@ package io.picsou.cli.shim;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.picsou.cli.process.ErrorReport;
 import io.picsou.cli.process.Interruption;
-import io.picsou.cli.process.Progress;
+import io.picsou.cli.process.ProgressDisplay;
 import io.picsou.cli.process.StopConditions;
 import io.picsou.cli.process.TransferSummary;
 import java.io.IOException;
@@ -61,7 +61,7 @@ final class ShimRun {
   /** Waits until it is time to stop, showing progress. */
   void await(View view, Interruption interruption) throws InterruptedException {
     stop.begin();
-    try (Progress progress = Progress.start(spec.name(), -1)) {
+    try (ProgressDisplay progress = ProgressDisplay.start(spec.name(), -1)) {
       do {
         Thread.sleep(TICK_MILLIS);
         progress.to(view.entries().get());

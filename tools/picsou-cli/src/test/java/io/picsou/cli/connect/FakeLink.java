@@ -5,7 +5,7 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.replication.apply.EtcdApplier;
 import io.picsou.etcd.replication.read.EtcdLogReader;
 import io.picsou.etcd.replication.read.EtcdOffset;
-import io.picsou.etcd.replication.read.ReaderOptions;
+import io.picsou.etcd.replication.read.EtcdReaderOptions;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
@@ -71,7 +71,7 @@ final class FakeLink implements AutoCloseable {
     try (EtcdLogReader reader =
             EtcdLogReader.open(
                 EtcdConfig.of(source).member(0),
-                new ReaderOptions(
+                new EtcdReaderOptions(
                     source.get("rsm.id"),
                     link.substring(0, "a-to-b-".length()) + ConnectorRole.ETCD_SOURCE,
                     0,

@@ -14,7 +14,7 @@ import picocli.CommandLine.Model.CommandSpec;
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {
       CompareCommand.class,
-      ConnectCommand.class,
+      ConnectBenchCommand.class,
       GridCommand.class,
       ReportCommand.class,
       NetCommand.class,

@@ -5,7 +5,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.picsou.cli.process.Interruption;
-import io.picsou.cli.process.Progress;
+import io.picsou.cli.process.ProgressDisplay;
 import io.picsou.cli.process.TemporaryFiles;
 import io.picsou.lab.bench.compare.CompareOptions;
 import io.picsou.lab.bench.compare.CompareResult;
@@ -115,7 +115,7 @@ final class CompareCommand implements Callable<Integer> {
   private CompareResult compare(CompareOptions options, Path directory, Interruption interruption)
       throws IOException, InterruptedException {
     Duration total = Comparison.total(options);
-    try (Progress progress = Progress.start("measured ms", total.toMillis())) {
+    try (ProgressDisplay progress = ProgressDisplay.start("measured ms", total.toMillis())) {
       Comparison.Watch watch =
           (what, done) -> {
             progress.to(done.toMillis());

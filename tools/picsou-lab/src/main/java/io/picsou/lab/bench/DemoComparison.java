@@ -2,7 +2,7 @@ package io.picsou.lab.bench;
 
 import io.picsou.cli.Picsou;
 import io.picsou.cli.process.Interruption;
-import io.picsou.cli.process.Progress;
+import io.picsou.cli.process.ProgressDisplay;
 import io.picsou.cli.status.Table;
 import io.picsou.lab.bench.compare.ClusterOptions;
 import io.picsou.lab.bench.compare.ClusterOptions.Preset;
@@ -104,7 +104,8 @@ public final class DemoComparison {
   public static Result run(String version, Path directory, Interruption interruption)
       throws IOException, InterruptedException {
     CompareOptions options = options();
-    try (Progress progress = Progress.start("measured ms", Comparison.total(options).toMillis())) {
+    try (ProgressDisplay progress =
+        ProgressDisplay.start("measured ms", Comparison.total(options).toMillis())) {
       Comparison.Watch watch =
           (what, done) -> {
             progress.to(done.toMillis());

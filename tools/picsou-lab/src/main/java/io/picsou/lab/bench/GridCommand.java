@@ -2,7 +2,7 @@ package io.picsou.lab.bench;
 
 import io.picsou.cli.Picsou;
 import io.picsou.cli.process.Interruption;
-import io.picsou.cli.process.Progress;
+import io.picsou.cli.process.ProgressDisplay;
 import io.picsou.lab.bench.compare.CompareOptions.Timing;
 import io.picsou.lab.bench.grid.ComparisonRunner;
 import io.picsou.lab.bench.grid.Graph;
@@ -182,7 +182,7 @@ final class GridCommand implements Callable<Integer> {
   private int measure(GridRun run, List<Point> missing, GridWatch watch, Duration total)
       throws IOException {
     List<PointResult> failed;
-    try (Progress progress = Progress.start("bench run", total.toSeconds())) {
+    try (ProgressDisplay progress = ProgressDisplay.start("bench run", total.toSeconds())) {
       watch.show(progress);
       failed = run.run(missing);
     } catch (InterruptedException e) {

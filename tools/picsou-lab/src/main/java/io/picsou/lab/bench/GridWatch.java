@@ -1,7 +1,7 @@
 package io.picsou.lab.bench;
 
 import io.picsou.cli.process.Interruption;
-import io.picsou.cli.process.Progress;
+import io.picsou.cli.process.ProgressDisplay;
 import io.picsou.lab.bench.grid.GridRun;
 import io.picsou.lab.bench.grid.PointResult;
 import java.io.PrintWriter;
@@ -12,7 +12,7 @@ final class GridWatch implements GridRun.Watch {
   private final Interruption interruption;
   private final PrintWriter out;
   private final PrintWriter err;
-  private Progress progress;
+  private ProgressDisplay progress;
   private int finished;
 
   GridWatch(Interruption interruption, PrintWriter out, PrintWriter err) {
@@ -21,7 +21,7 @@ final class GridWatch implements GridRun.Watch {
     this.err = err;
   }
 
-  void show(Progress bar) {
+  void show(ProgressDisplay bar) {
     progress = bar;
   }
 

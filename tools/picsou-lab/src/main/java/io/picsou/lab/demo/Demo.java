@@ -57,7 +57,7 @@ public final class Demo implements AutoCloseable {
   private long counted;
   private double copies;
   private DemoReport.Warm warm = new DemoReport.Warm(0, 0, 0);
-  private final Timeline timeline;
+  private final DemoTimeline timeline;
 
   /**
    * @param interrupted polled frequently; returns true if the user wants to stop
@@ -66,7 +66,7 @@ public final class Demo implements AutoCloseable {
     this.options = options;
     this.listener = listener;
     this.interrupted = interrupted;
-    this.timeline = Timeline.of(options.replicas());
+    this.timeline = DemoTimeline.of(options.replicas());
     this.deadline = System.nanoTime() + options.limit().toNanos();
   }
 
@@ -78,7 +78,8 @@ public final class Demo implements AutoCloseable {
   public DemoReport run() throws IOException, InterruptedException {
     createFiles();
     long forgedFrom = (long) (DemoOptions.FORGED_FROM * options.entries());
-    cluster = new SendingCluster(new Workload(options.entries(), options.seed()), a, forgedFrom);
+    cluster =
+        new SendingCluster(new DemoWorkload(options.entries(), options.seed()), a, forgedFrom);
     startReplicas();
     connectLinks();
     start = System.nanoTime();

@@ -32,7 +32,7 @@ public record DemoReport(
     double seconds,
     Warm warm,
     Forgery forgery,
-    Timeline timeline,
+    DemoTimeline timeline,
     List<String> problems) {
 
   /**

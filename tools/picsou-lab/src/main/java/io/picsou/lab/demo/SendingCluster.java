@@ -19,7 +19,7 @@ final class SendingCluster implements AutoCloseable {
 
   private static final int FORGED_EVERY = 10;
 
-  private final Workload workload;
+  private final DemoWorkload workload;
   private final List<FileLogAppender> logs = new ArrayList<>();
 
   /** Maps the size of A's log after each frame to its last sequence number. */
@@ -34,7 +34,7 @@ final class SendingCluster implements AutoCloseable {
   /**
    * @param forgedFrom if there is a fourth replica, it forges some of the entries after this one
    */
-  SendingCluster(Workload workload, List<ReplicaFiles> replicas, long forgedFrom) {
+  SendingCluster(DemoWorkload workload, List<ReplicaFiles> replicas, long forgedFrom) {
     this.forgedFrom = forgedFrom;
     this.workload = workload;
     replicas.forEach(replica -> logs.add(FileLogAppender.open(replica.log())));

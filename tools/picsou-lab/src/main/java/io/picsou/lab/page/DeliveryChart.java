@@ -1,7 +1,7 @@
 package io.picsou.lab.page;
 
 import io.picsou.lab.demo.DemoReport;
-import io.picsou.lab.demo.Timeline;
+import io.picsou.lab.demo.DemoTimeline;
 import java.util.List;
 import java.util.Locale;
 
@@ -22,7 +22,7 @@ final class DeliveryChart {
 
   private final StringBuilder svg = new StringBuilder();
   private final DemoReport report;
-  private final Timeline timeline;
+  private final DemoTimeline timeline;
   private final double end;
   private final int bottom;
 

@@ -2,7 +2,7 @@ package io.picsou.lab.sim;
 
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.json.JsonMapper;
-import io.picsou.cli.process.Progress;
+import io.picsou.cli.process.ProgressDisplay;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.sim.Campaign;
 import io.picsou.sim.Outcome;
@@ -106,7 +106,7 @@ public final class SimCommand implements Callable<Integer> {
 
   private SimReport many(Campaign campaign) throws InterruptedException {
     long start = System.nanoTime();
-    try (Progress progress = Progress.start("histories", seeds)) {
+    try (ProgressDisplay progress = ProgressDisplay.start("histories", seeds)) {
       Summary summary = campaign.run(from, seeds, threads, progress::to, simulator);
       return SimReport.of(campaign, summary, from, System.nanoTime() - start);
     }

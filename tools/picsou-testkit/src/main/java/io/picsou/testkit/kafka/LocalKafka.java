@@ -114,7 +114,7 @@ public final class LocalKafka implements AutoCloseable {
   }
 
   private void awaitReady() throws IOException, InterruptedException {
-    try (Readiness cluster = readiness()) {
+    try (BrokerReadiness cluster = readiness()) {
       brokers.await(0, options.startTimeout(), cluster::reached);
     }
   }
@@ -122,18 +122,20 @@ public final class LocalKafka implements AutoCloseable {
   /**
    * A wrapper command may put the brokers in a network namespace that this process cannot reach.
    */
-  private Readiness readiness() throws IOException {
+  private BrokerReadiness readiness() throws IOException {
     Host host = brokers.process(0).host();
     if (host.commandPrefix().isEmpty()) {
-      return new Readiness.Here(bootstrap(), brokers.size());
+      return new BrokerReadiness.Here(bootstrap(), brokers.size());
     }
-    Path shim = Jvm.locationOf(ReadinessMain.class);
+    Path shim = Jvm.locationOf(BrokerReadinessMain.class);
     String classPath = options.libs() + File.separator + "*" + File.pathSeparator + shim;
     List<String> command =
         new Jvm(classPath, withLogging(SMALL_JVM))
-            .command(ReadinessMain.class.getName(), List.of(bootstrap(), "" + brokers.size()));
+            .command(
+                BrokerReadinessMain.class.getName(), List.of(bootstrap(), "" + brokers.size()));
     Path log = options.directory().resolve("readiness");
-    return new Readiness.There(new ServerProcess("the readiness check", host, log).start(command));
+    return new BrokerReadiness.There(
+        new ServerProcess("the readiness check", host, log).start(command));
   }
 
   /** Stops all brokers, and waits. Their files stay. */

@@ -61,7 +61,7 @@ public final class EtcdLogReader implements CommittedLogReader {
   /** Until when the cluster counts as continuing the log, without another read that confirms it. */
   private volatile long verifiedUntilNanos = System.nanoTime();
 
-  private EtcdLogReader(EtcdConfig config, ReaderOptions options, EtcdOffset after) {
+  private EtcdLogReader(EtcdConfig config, EtcdReaderOptions options, EtcdOffset after) {
     if (config.endpoints().size() != 1) {
       throw new ConfigException(
           EtcdConfig.ENDPOINTS, config.endpoints(), "a source reads one member: name exactly one");
@@ -93,7 +93,7 @@ public final class EtcdLogReader implements CommittedLogReader {
   }
 
   /** Like {@link #open(EtcdConfig, EtcdOffset)}, for a log with a name. */
-  public static EtcdLogReader open(EtcdConfig config, ReaderOptions options, EtcdOffset after) {
+  public static EtcdLogReader open(EtcdConfig config, EtcdReaderOptions options, EtcdOffset after) {
     return new EtcdLogReader(config, options, after);
   }
 

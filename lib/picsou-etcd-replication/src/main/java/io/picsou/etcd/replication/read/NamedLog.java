@@ -92,7 +92,7 @@ final class NamedLog implements AutoCloseable {
 
   NamedLog(
       EtcdConfig config,
-      ReaderOptions options,
+      EtcdReaderOptions options,
       EtcdMember member,
       MemberWatch watch,
       RevisionSequencer sequencer,

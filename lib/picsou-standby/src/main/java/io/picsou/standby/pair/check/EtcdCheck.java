@@ -6,7 +6,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.standby.failover.Probes;
 import io.picsou.standby.pair.model.EtcdConnection;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -19,7 +19,7 @@ final class EtcdCheck {
    *
    * @throws RsmException retriable, if the cluster is unreachable
    */
-  static List<Finding> run(PairLink link, Side side, EtcdConnection connection)
+  static List<Finding> run(PairLink link, PairSide side, EtcdConnection connection)
       throws InterruptedException {
     boolean source = side.equals(link.from());
     List<Finding> findings = new ArrayList<>();

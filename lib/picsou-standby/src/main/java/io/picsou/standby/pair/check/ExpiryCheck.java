@@ -6,7 +6,7 @@ import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.rest.ConnectClient;
 import io.picsou.standby.pair.rest.WorkerAddress;
 import java.io.IOException;
@@ -31,7 +31,7 @@ public record ExpiryCheck(Instant now) {
   private static final Duration NOTICE = Duration.ofDays(30);
 
   /** Checks a side's certificates for the link and for etcd, if this machine has them. */
-  public List<Finding> ofFiles(Pair pair, Side side) {
+  public List<Finding> ofFiles(Pair pair, PairSide side) {
     TlsCheck link = new TlsCheck(PairLink.withNewId(pair, side, pair.other(side), false));
     List<Finding> findings = new ArrayList<>();
     findings.addAll(
@@ -57,7 +57,8 @@ public record ExpiryCheck(Instant now) {
   }
 
   /** Checks the certificates that a side's workers and the command present to each other. */
-  public List<Finding> ofWorkers(Side side, ConnectCluster workers) throws InterruptedException {
+  public List<Finding> ofWorkers(PairSide side, ConnectCluster workers)
+      throws InterruptedException {
     Set<Finding> findings = new LinkedHashSet<>();
     List<WorkerAddress> reachable = new ArrayList<>(side.addresses());
     reachable.removeAll(workers.unreachable().keySet());

@@ -2,7 +2,7 @@ package io.picsou.standby.pair.check;
 
 import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SINK;
 import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SOURCE;
-import static io.picsou.standby.pair.model.Side.items;
+import static io.picsou.standby.pair.model.PairSide.items;
 
 import io.picsou.common.settings.HostPorts;
 import io.picsou.core.protocol.LinkOptions;

@@ -4,7 +4,7 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.failover.Probes;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.progress.Background;
 import java.time.Duration;
 import java.util.LinkedHashMap;
@@ -27,9 +27,9 @@ public final class MemberCheck {
    *
    * @param registered the endpoints that the side's etcd connector has
    */
-  public static void run(Side side, String registered) throws InterruptedException {
-    List<String> old = Side.items(registered);
-    List<String> endpoints = Side.items(side.settings().get(EtcdConfig.ENDPOINTS));
+  public static void run(PairSide side, String registered) throws InterruptedException {
+    List<String> old = PairSide.items(registered);
+    List<String> endpoints = PairSide.items(side.settings().get(EtcdConfig.ENDPOINTS));
     if (old.containsAll(endpoints) || side.hasOwnEndpointsForCommand()) {
       return;
     }

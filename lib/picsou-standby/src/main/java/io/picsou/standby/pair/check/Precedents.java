@@ -3,7 +3,7 @@ package io.picsou.standby.pair.check;
 import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import java.util.Collection;
 import java.util.HashMap;
@@ -29,7 +29,7 @@ public final class Precedents {
   }
 
   /** In either direction, a side has one source and one sink. */
-  private record Slot(Side side, boolean isSource) {}
+  private record Slot(PairSide side, boolean isSource) {}
 
   private final Map<Slot, RegisteredConnector> kept = new HashMap<>();
 

@@ -6,7 +6,7 @@ import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.EtcdConnection;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import io.picsou.transport.config.LinkKeys;
 import java.util.ArrayList;
@@ -19,16 +19,16 @@ import java.util.function.Function;
 
 /** Checks what a link needs of both sides, and changes nothing. Not thread-safe. */
 public final class Preflight {
-  private final Map<Side, ConnectCluster> workers;
-  private final Function<Side, EtcdConnection> etcd;
+  private final Map<PairSide, ConnectCluster> workers;
+  private final Function<PairSide, EtcdConnection> etcd;
   private final Precedents precedents;
-  private final Map<Side, WorkerCheck> checked = new HashMap<>();
+  private final Map<PairSide, WorkerCheck> checked = new HashMap<>();
   private final Set<Finding> findings = new LinkedHashSet<>();
   private boolean unreachable;
 
   public Preflight(
-      Map<Side, ConnectCluster> workers,
-      Function<Side, EtcdConnection> etcd,
+      Map<PairSide, ConnectCluster> workers,
+      Function<PairSide, EtcdConnection> etcd,
       Precedents precedents) {
     this.precedents = precedents;
     this.etcd = etcd;
@@ -46,14 +46,14 @@ public final class Preflight {
   }
 
   /** Returns the sides whose workers have answered. */
-  public Set<Side> sidesWithWorkers() {
+  public Set<PairSide> sidesWithWorkers() {
     return Set.copyOf(checked.keySet());
   }
 
   /** Checks one direction. */
   public void check(PairLink link) throws InterruptedException {
     link.to().gatewayWarning().map(Finding::warning).ifPresent(findings::add);
-    for (Side side : List.of(link.from(), link.to())) {
+    for (PairSide side : List.of(link.from(), link.to())) {
       attempt(() -> checkConnect(link, side));
       attempt(() -> findings.addAll(EtcdCheck.run(link, side, etcd.apply(side))));
     }
@@ -86,7 +86,7 @@ public final class Preflight {
     }
   }
 
-  private void checkConnect(PairLink link, Side side) throws InterruptedException {
+  private void checkConnect(PairLink link, PairSide side) throws InterruptedException {
     ConnectCluster cluster = workers.get(side);
     // This fails if no worker responds, or the login is wrong.
     Map<String, RegisteredConnector> registered = cluster.connectors();

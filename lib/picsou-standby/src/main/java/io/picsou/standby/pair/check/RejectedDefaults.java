@@ -1,6 +1,6 @@
 package io.picsou.standby.pair.check;
 
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import java.util.Collection;
 import java.util.Map;
 import java.util.Set;
@@ -17,7 +17,7 @@ final class RejectedDefaults {
   private RejectedDefaults() {}
 
   static Set<String> of(Map<String, String> settings) {
-    return new TreeSet<>(Side.items(settings.getOrDefault(SETTING, "")));
+    return new TreeSet<>(PairSide.items(settings.getOrDefault(SETTING, "")));
   }
 
   /** Removes defaults from a connector's settings, and records that. */

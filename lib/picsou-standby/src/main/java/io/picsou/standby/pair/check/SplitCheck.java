@@ -3,7 +3,7 @@ package io.picsou.standby.pair.check;
 import io.picsou.etcd.client.connection.ClusterSplit;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.pair.model.Pair;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -18,11 +18,12 @@ public final class SplitCheck {
   private SplitCheck() {}
 
   /** Returns the cause and the remedy if the members that answer are not one cluster. */
-  public static Optional<String> problem(Side side) throws InterruptedException {
+  public static Optional<String> problem(PairSide side) throws InterruptedException {
     return problem(side, GRACE);
   }
 
-  private static Optional<String> problem(Side side, Duration grace) throws InterruptedException {
+  private static Optional<String> problem(PairSide side, Duration grace)
+      throws InterruptedException {
     return ClusterSplit.find(side.etcd().config(), grace)
         .map(split -> "At %s, %s.".formatted(side.name(), split));
   }
@@ -33,8 +34,8 @@ public final class SplitCheck {
    *
    * @param lost the side that is not asked, or null
    */
-  public static void require(Pair pair, Side lost) throws InterruptedException {
-    for (Side side : pair.sides()) {
+  public static void require(Pair pair, PairSide lost) throws InterruptedException {
+    for (PairSide side : pair.sides()) {
       Optional<String> problem =
           side.equals(lost) ? Optional.empty() : problem(side, lost == null ? GRACE : URGENT_GRACE);
       if (problem.isPresent()) {

@@ -6,20 +6,20 @@ import io.picsou.standby.failover.AccessControl;
 import io.picsou.standby.failover.Probes;
 import io.picsou.standby.pair.model.EtcdConnection;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.promotion.Promotion;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 
 /** Compares the etcd cluster of a link's standby with that of its primary. Changes nothing. */
-public record StandbyCheck(PairLink link, Function<Side, EtcdConnection> etcd) {
+public record StandbyCheck(PairLink link, Function<PairSide, EtcdConnection> etcd) {
   /** Returns why the copy would be open to clients that the primary refuses, and the remedy. */
   public Optional<String> exposure() throws InterruptedException {
     return accessControl(link.to()).exposes(accessControl(link.from()));
   }
 
-  private AccessControl accessControl(Side side) throws InterruptedException {
+  private AccessControl accessControl(PairSide side) throws InterruptedException {
     return new AccessControl(
         side.name(), etcd.apply(side).config(), client(side)::hasAuthentication);
   }
@@ -45,7 +45,7 @@ public record StandbyCheck(PairLink link, Function<Side, EtcdConnection> etcd) {
                     .formatted(link.to(), Promotion.MAY_NOT_COMPACT)));
   }
 
-  private KvClient client(Side side) throws InterruptedException {
+  private KvClient client(PairSide side) throws InterruptedException {
     return etcd.apply(side).client();
   }
 }

@@ -3,7 +3,7 @@ package io.picsou.standby.pair.check;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,7 +32,7 @@ public final class TopicCheck {
   private static final Duration MIN_RETENTION = Duration.ofDays(1);
 
   private final PairLink link;
-  private final Side side;
+  private final PairSide side;
   private final String topic;
   private final String setting;
   private final Map<String, String> connector;
@@ -90,7 +90,7 @@ public final class TopicCheck {
   }
 
   /** A request times out early enough to try another broker if one is silent. */
-  static Admin admin(Side side) {
+  static Admin admin(PairSide side) {
     Map<String, Object> client = new HashMap<>(side.kafka());
     client.putIfAbsent(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS);
     client.putIfAbsent(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, TIMEOUT_MILLIS / 3);

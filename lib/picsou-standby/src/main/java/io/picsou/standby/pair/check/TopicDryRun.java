@@ -1,8 +1,8 @@
 package io.picsou.standby.pair.check;
 
 import io.picsou.common.connect.RecordSettings;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.model.Secrets;
-import io.picsou.standby.pair.model.Side;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -68,7 +68,7 @@ interface TopicDryRun {
   static NewTopic requestOf(Map<String, String> connector) {
     String topic = connector.get(RecordSettings.TOPIC);
     Map<String, String> config = group(connector, "default");
-    Side.items(connector.getOrDefault("topic.creation.groups", "")).stream()
+    PairSide.items(connector.getOrDefault("topic.creation.groups", "")).stream()
         .map(name -> group(connector, name))
         .filter(group -> matches(group, "include", topic) && !matches(group, "exclude", topic))
         .findFirst()
@@ -96,6 +96,6 @@ interface TopicDryRun {
   }
 
   private static boolean matches(Map<String, String> group, String key, String topic) {
-    return Side.items(group.getOrDefault(key, "")).stream().anyMatch(topic::matches);
+    return PairSide.items(group.getOrDefault(key, "")).stream().anyMatch(topic::matches);
   }
 }

@@ -7,7 +7,7 @@ import static io.picsou.standby.pair.check.NewTopicChoice.WANTED_FACTOR;
 import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -45,7 +45,7 @@ public record TopicReplication(
   public static TopicReplication of(
       PairLink link, ConnectorRole source, Map<String, String> settings, String inUse)
       throws InterruptedException {
-    Side side = link.sideOf(source);
+    PairSide side = link.sideOf(source);
     String topic = link.hasNamedTopic(source) ? link.topic(source) : inUse;
     String obstacle = side.name() + ".command.kafka.bootstrap.servers is not set";
     boolean isUnanswered = false;
@@ -93,7 +93,7 @@ public record TopicReplication(
   static TopicReplication choose(
       PairLink link, ConnectorRole source, Map<String, String> settings, TopicDryRun kafka)
       throws ExecutionException, InterruptedException {
-    Side side = link.sideOf(source);
+    PairSide side = link.sideOf(source);
     NewTopicChoice.Candidate best = new NewTopicChoice(link, source, kafka).choose(settings);
     TopicDryRun.Outcome topic = best.topic();
     List<Finding> findings = new ArrayList<>();
@@ -176,7 +176,7 @@ public record TopicReplication(
   }
 
   private static List<Finding> report(
-      Side side, String topics, long factor, Map<String, String> config) {
+      PairSide side, String topics, long factor, Map<String, String> config) {
     String text = "%s: the replication factor of %s is %d".formatted(side.name(), topics, factor);
     if (factor < WANTED_FACTOR) {
       return List.of(
@@ -208,7 +208,7 @@ public record TopicReplication(
 
   /** Reports what the pair file alone shows. */
   private static List<Finding> withoutKafka(PairLink link, ConnectorRole source, String obstacle) {
-    Side side = link.sideOf(source);
+    PairSide side = link.sideOf(source);
     String text =
         "%s: the replication factor of the topics cannot be checked (%s)"
             .formatted(side.name(), obstacle);
@@ -227,7 +227,7 @@ public record TopicReplication(
                 TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, settings.getOrDefault(MIN_IN_SYNC, "")));
   }
 
-  private static String remedy(Side side) {
+  private static String remedy(PairSide side) {
     return "With three brokers, set %s.%s=3 and %1$s.%s=2"
         .formatted(side.name(), FACTOR, MIN_IN_SYNC);
   }

@@ -3,7 +3,7 @@ package io.picsou.standby.pair.check;
 import io.picsou.common.connect.PluginVersion;
 import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.ConnectorRole;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.rest.ConnectClient;
 import io.picsou.standby.pair.rest.ConnectClient.Request;
 import io.picsou.standby.pair.rest.RestResponse;
@@ -20,11 +20,11 @@ import java.util.regex.Pattern;
 final class WorkerCheck {
   private static final Pattern VERSION = Pattern.compile("(\\d{1,4})\\.(\\d{1,4}).*");
 
-  private final Side side;
+  private final PairSide side;
   private final List<Finding> findings = new ArrayList<>();
   private final Set<String> kafkaClusters = new TreeSet<>();
 
-  WorkerCheck(Side side, ConnectCluster workers) throws InterruptedException {
+  WorkerCheck(PairSide side, ConnectCluster workers) throws InterruptedException {
     this.side = side;
     for (WorkerAddress address : side.addresses()) {
       String worker = side.name() + ": worker " + address;

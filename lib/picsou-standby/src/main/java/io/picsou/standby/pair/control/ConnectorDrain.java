@@ -9,7 +9,7 @@ import static io.picsou.standby.pair.planner.Action.Operation.RESUME;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.planner.Action.Call;
 import io.picsou.standby.pair.planner.Action.Result;
 import io.picsou.standby.pair.planner.Action.Verdict;
@@ -118,7 +118,7 @@ record ConnectorDrain(
    *
    * @param lastAtSource the last entry that the primary's topic is known to have, or 0
    */
-  Result finish(Standby standby, long lastAtSource) throws InterruptedException {
+  Result finish(StandbyAccess standby, long lastAtSource) throws InterruptedException {
     if (LinkUpdate.hasUnfinishedHandover(link, found)) {
       return new Result(
           Verdict.UNVERIFIED,
@@ -159,7 +159,7 @@ record ConnectorDrain(
   private Map<String, String> sinkSettings() throws InterruptedException {
     RegisteredConnector sink = found.get(ETCD_SINK);
     Map<String, String> wanted =
-        sink.settingsWith(link.settings(ETCD_SINK), Side::isEtcdConnection);
+        sink.settingsWith(link.settings(ETCD_SINK), PairSide::isEtcdConnection);
     if (link.pair().isDeclared() || wanted.equals(sink.settings())) {
       return sink.settings();
     }

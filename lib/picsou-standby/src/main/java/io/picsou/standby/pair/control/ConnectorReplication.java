@@ -12,7 +12,7 @@ import io.picsou.standby.pair.check.MemberCheck;
 import io.picsou.standby.pair.check.StandbyCheck;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.planner.ClusterState;
 import io.picsou.standby.planner.Connectors;
 import io.picsou.standby.planner.Request;
@@ -198,7 +198,7 @@ final class ConnectorReplication implements Replication {
       isReadOnly = true;
       session.say(
           "warning: The workers refuse changes, so this command cannot make %s a standby after the switch. For declared connectors, set %s."
-              .formatted(wanted.from().name(), Side.MANIFEST_DIRECTORY));
+              .formatted(wanted.from().name(), PairSide.MANIFEST_DIRECTORY));
     }
   }
 

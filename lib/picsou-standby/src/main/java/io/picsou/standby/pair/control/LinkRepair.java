@@ -44,7 +44,7 @@ record LinkRepair(
     PairWorkers workers,
     LinkUpdate update,
     Reconciler reconciler,
-    Standby standby,
+    StandbyAccess standby,
     Replication.Primary primary,
     Replication.Repairs repairs,
     Duration timeout) {

@@ -10,9 +10,9 @@ import io.picsou.standby.pair.check.TopicCheck;
 import io.picsou.standby.pair.check.TopicReplication;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.model.Secrets;
 import io.picsou.standby.pair.model.SettingKind;
-import io.picsou.standby.pair.model.Side;
 import io.picsou.standby.pair.planner.Goal;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import java.util.ArrayList;
@@ -191,8 +191,8 @@ final class LinkUpdate {
 
   private static Scope scope(Map<String, String> settings) {
     return Scope.of(
-        Side.items(settings.getOrDefault(EtcdConfig.INCLUDE, "")),
-        Side.items(settings.getOrDefault(EtcdConfig.EXCLUDE, "")));
+        PairSide.items(settings.getOrDefault(EtcdConfig.INCLUDE, "")),
+        PairSide.items(settings.getOrDefault(EtcdConfig.EXCLUDE, "")));
   }
 
   /**
@@ -270,7 +270,7 @@ final class LinkUpdate {
     afterFailover.put(ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SOURCE);
     afterFailover.put(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SOURCE);
     afterFailover.forEach((now, later) -> {
-      Side side = link.sideOf(now);
+      PairSide side = link.sideOf(now);
       if (isResized(now) && reverse.hasNamedTopic(later)) {
         workers.say(
             "warning: %s: for a failover, %s.%s must also name a topic with partitions=%d"

@@ -5,7 +5,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.standby.failover.Site;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
  */
 public final class LogNames {
   private final PairSession session;
-  private final Set<Side> unreadable = new HashSet<>();
+  private final Set<PairSide> unreadable = new HashSet<>();
 
   /** The result of {@link #forStart}, until its name is reserved. */
   private PairLink starting;
@@ -49,7 +49,8 @@ public final class LogNames {
     return sourceIsLost ? named : withAppliedLog(named, link.to(), link.from());
   }
 
-  private PairLink withAppliedLog(PairLink link, Side from, Side to) throws InterruptedException {
+  private PairLink withAppliedLog(PairLink link, PairSide from, PairSide to)
+      throws InterruptedException {
     LogNameStore.Applied applied = applied(link, from, to);
     return applied == null ? link : link.withLog(from, applied.log());
   }
@@ -71,7 +72,7 @@ public final class LogNames {
 
   private PairLink choose(PairLink given, boolean replace, boolean asksWorkers)
       throws InterruptedException {
-    Side from = given.from();
+    PairSide from = given.from();
     PairLink link = withAppliedLog(given, given.to(), from);
     LogNameStore.Applied applied = applied(link, from, link.to());
     wasFree = false;
@@ -118,7 +119,7 @@ public final class LogNames {
     }
     List<RegisteredConnector> connectors =
         new ArrayList<>(session.files().declared(direction).values());
-    for (Side side : direction.pair().sides()) {
+    for (PairSide side : direction.pair().sides()) {
       PairConnectors registered = session.find(direction, side);
       if (registered != null) {
         connectors.addAll(registered.found().values());
@@ -187,7 +188,7 @@ public final class LogNames {
             link.log(), link.name(ConnectorRole.ETCD_SOURCE), link.from().name(), link.to().name());
   }
 
-  private LogNameStore.Applied applied(PairLink link, Side from, Side to)
+  private LogNameStore.Applied applied(PairLink link, PairSide from, PairSide to)
       throws InterruptedException {
     try {
       return unreadable.contains(to) ? null : store(link, to).applied(from.name(), to.name());
@@ -200,7 +201,7 @@ public final class LogNames {
   /**
    * If the cluster answered the planner later, that would plan with a name that is only assumed.
    */
-  private void recordFailure(Side side, RsmException cause) {
+  private void recordFailure(PairSide side, RsmException cause) {
     unreadable.add(side);
     if (cause.retriable()) {
       session.etcd(side).recordOutage(cause);
@@ -215,7 +216,7 @@ public final class LogNames {
         : receiving.setting(ConnectorRole.ETCD_SINK, "rsm.id");
   }
 
-  private LogNameStore store(PairLink link, Side side) throws InterruptedException {
+  private LogNameStore store(PairLink link, PairSide side) throws InterruptedException {
     Site site = session.site(link, side);
     return new LogNameStore(site.etcd(), site.config().appliedPrefix());
   }

@@ -4,7 +4,7 @@ import io.picsou.common.settings.HostPorts;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import java.util.BitSet;
 import java.util.Map;
 import java.util.Set;
@@ -33,7 +33,7 @@ final class Neighbors {
       others.remove(link.name(role));
       others.remove(reverse.name(role));
     }
-    Side side = link.sideOf(source);
+    PairSide side = link.sideOf(source);
     String topic = link.topic(source);
     others.forEach((name, settings) -> {
       if (topic.equals(settings.get("topic")) && !topic.equals(own.get("topic"))) {
@@ -52,12 +52,12 @@ final class Neighbors {
   private static int receivers(Map<String, String> settings) {
     return settings.containsKey("picsou.replica.id")
         ? 1
-        : Side.items(settings.getOrDefault("picsou.receiving.replicas", "")).size();
+        : PairSide.items(settings.getOrDefault("picsou.receiving.replicas", "")).size();
   }
 
   /** Connect may run all receivers on one worker, so together they need a port each. */
   private static void checkPorts(
-      Side side, String listen, Map<String, Map<String, String>> others) {
+      PairSide side, String listen, Map<String, Map<String, String>> others) {
     HostPorts own = parse(listen);
     if (own == null) {
       return;
@@ -81,7 +81,11 @@ final class Neighbors {
           ("The ports of %s are too few for the receivers of this link and those of %s. Choose"
                   + " other ports in %s.%s and %3$s.%s.")
               .formatted(
-                  listen, String.join(", ", names), side.name(), LISTEN, Side.RECEIVER_ADDRESSES));
+                  listen,
+                  String.join(", ", names),
+                  side.name(),
+                  LISTEN,
+                  PairSide.RECEIVER_ADDRESSES));
     }
   }
 

@@ -3,7 +3,7 @@ package io.picsou.standby.pair.control;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.planner.Goal;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import java.util.Collections;
@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * @param found the connectors by role, with their settings and status
  */
 public record PairConnectors(
-    PairLink direction, Side side, Map<ConnectorRole, RegisteredConnector> found) {
+    PairLink direction, PairSide side, Map<ConnectorRole, RegisteredConnector> found) {
   /**
    * The etcd connector identifies the pair that owns a side's connectors, so it is created first.
    */
@@ -38,7 +38,7 @@ public record PairConnectors(
           ConnectorRole.ETCD_SINK,
           ConnectorRole.ETCD_SOURCE);
 
-  static PairConnectors find(PairWorkers workers, PairLink direction, Side side)
+  static PairConnectors find(PairWorkers workers, PairLink direction, PairSide side)
       throws InterruptedException {
     return new PairConnectors(direction, side, workers.find(direction, side::equals));
   }
@@ -76,7 +76,7 @@ public record PairConnectors(
     if (etcdEndpoints().isEmpty()) {
       return !found.values().stream().allMatch(this::isOwnLeftover);
     }
-    String receivers = setting(ConnectorRole.PICSOU_SINK, Side.RECEIVER_ADDRESSES);
+    String receivers = setting(ConnectorRole.PICSOU_SINK, PairSide.RECEIVER_ADDRESSES);
     return !overlap(etcdEndpoints(), side.settings().get(EtcdConfig.ENDPOINTS))
         || (!receivers.isEmpty() && !overlap(receivers, direction.to().receiverAddresses()));
   }
@@ -88,7 +88,8 @@ public record PairConnectors(
   private boolean isOwnLeftover(RegisteredConnector connector) {
     // A deployment creates and deletes running connectors, in any order.
     return (connector.isStopped() || direction.pair().isDeclared())
-        && overlap(connector.setting(Side.RECEIVER_ADDRESSES), direction.to().receiverAddresses());
+        && overlap(
+            connector.setting(PairSide.RECEIVER_ADDRESSES), direction.to().receiverAddresses());
   }
 
   static boolean overlap(String addresses, String others) {
@@ -96,7 +97,9 @@ public record PairConnectors(
   }
 
   private static List<String> withoutSchemes(String addresses) {
-    return Side.items(addresses).stream().map(each -> each.replaceFirst("^https?://", "")).toList();
+    return PairSide.items(addresses).stream()
+        .map(each -> each.replaceFirst("^https?://", ""))
+        .toList();
   }
 
   /** The refusal for connectors of another pair. */

@@ -5,8 +5,8 @@ import io.picsou.standby.pair.manifest.Manifests;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.model.Secrets;
-import io.picsou.standby.pair.model.Side;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -56,12 +56,12 @@ record PairFiles(Pair pair, Consumer<String> out) {
    */
   void check(Set<String> ownLinks) {
     for (PairLink direction : directions()) {
-      for (Side side : pair.sides()) {
+      for (PairSide side : pair.sides()) {
         Manifests manifests = Manifests.of(pair, side);
         if (!manifests.isWritable()) {
           throw RsmException.fatal(
               "Cannot write to %s. Check %s."
-                  .formatted(manifests.directory(), Side.MANIFEST_DIRECTORY));
+                  .formatted(manifests.directory(), PairSide.MANIFEST_DIRECTORY));
         }
         Map<ConnectorRole, RegisteredConnector> found = declared(direction);
         found.keySet().retainAll(direction.rolesAt(side));
@@ -70,7 +70,7 @@ record PairFiles(Pair pair, Consumer<String> out) {
           throw RsmException.fatal(
               "The files from %s in %s are for other etcd clusters or receivers than %s names. Delete them if they are obsolete, or give this pair another %s."
                   .formatted(
-                      direction, manifests.directory(), pair.file(), Side.MANIFEST_DIRECTORY));
+                      direction, manifests.directory(), pair.file(), PairSide.MANIFEST_DIRECTORY));
         }
       }
     }
@@ -136,7 +136,7 @@ record PairFiles(Pair pair, Consumer<String> out) {
   private static RsmException failure(IOException cause) {
     return new RsmException(
         "Cannot update the files in %s (%s). Fix that, then repeat this command."
-            .formatted(Side.MANIFEST_DIRECTORY, cause),
+            .formatted(PairSide.MANIFEST_DIRECTORY, cause),
         false,
         cause);
   }

@@ -6,6 +6,7 @@ import io.picsou.etcd.replication.records.RoleRecord;
 import io.picsou.etcd.replication.records.Scope;
 import io.picsou.rsm.RsmException;
 import io.picsou.runner.InvalidConfigurationException;
+import io.picsou.standby.failover.ClusterAccess;
 import io.picsou.standby.failover.Executor;
 import io.picsou.standby.failover.LogSource;
 import io.picsou.standby.failover.Operator;
@@ -14,7 +15,6 @@ import io.picsou.standby.failover.RepairStore;
 import io.picsou.standby.failover.Replication;
 import io.picsou.standby.failover.RescueFile;
 import io.picsou.standby.failover.Site;
-import io.picsou.standby.mirror.MirrorEnd;
 import io.picsou.standby.pair.check.Finding;
 import io.picsou.standby.pair.check.StandbyCheck;
 import io.picsou.standby.pair.model.ConnectCluster;
@@ -23,7 +23,7 @@ import io.picsou.standby.pair.model.EtcdConnection;
 import io.picsou.standby.pair.model.FirstContact;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.planner.Goal;
 import io.picsou.standby.pair.progress.ProgressOutput;
 import io.picsou.standby.pair.progress.Time;
@@ -53,9 +53,9 @@ public final class PairSession implements Operator, AutoCloseable {
   private final PairWorkers workers;
   private final ProgressOutput out;
   private final Duration timeout;
-  private final Side lost;
-  private final Map<Side, EtcdConnection> clusters = new HashMap<>();
-  private final Map<Side, String> outages = new HashMap<>();
+  private final PairSide lost;
+  private final Map<PairSide, EtcdConnection> clusters = new HashMap<>();
+  private final Map<PairSide, String> outages = new HashMap<>();
   private final FirstContact etcdContact = new FirstContact();
   private final LogNames logNames = new LogNames(this);
   private final DrainRequests drainRequests = new DrainRequests(this, Time.SYSTEM);
@@ -65,7 +65,7 @@ public final class PairSession implements Operator, AutoCloseable {
   private boolean mayChange;
 
   /** The side that a failover moves the clients away from, or null. */
-  private Side oldPrimary;
+  private PairSide oldPrimary;
 
   /**
    * Creates a session without contacting any server.
@@ -74,13 +74,13 @@ public final class PairSession implements Operator, AutoCloseable {
    * @param lost the side that is expected not to answer; null if both are needed
    */
   public PairSession(
-      Pair pair, RestSecurity login, ProgressOutput out, Duration timeout, Side lost) {
+      Pair pair, RestSecurity login, ProgressOutput out, Duration timeout, PairSide lost) {
     this.pair = pair;
     this.out = out;
     this.timeout = timeout;
     this.lost = lost;
-    Map<Side, ConnectCluster> connect = new HashMap<>();
-    for (Side side : pair.sides()) {
+    Map<PairSide, ConnectCluster> connect = new HashMap<>();
+    for (PairSide side : pair.sides()) {
       ConnectCluster cluster = new ConnectCluster(side, login, out);
       cluster.retryFor(timeout, !isLost(side));
       cluster.limitTo(isLost(side) ? ConnectCluster.OPTIONAL_TIMEOUT : null);
@@ -90,9 +90,9 @@ public final class PairSession implements Operator, AutoCloseable {
     this.workers = new PairWorkers(connect, this::etcd, out);
   }
 
-  private List<String> connectorNames(Side side) {
+  private List<String> connectorNames(PairSide side) {
     List<String> names = new ArrayList<>();
-    for (Side from : pair.sides()) {
+    for (PairSide from : pair.sides()) {
       PairLink direction = PairLink.withNewId(pair, from, pair.other(from), false);
       direction.rolesAt(side).forEach(role -> names.add(direction.name(role)));
     }
@@ -140,7 +140,7 @@ public final class PairSession implements Operator, AutoCloseable {
 
   /** Contacts only the etcd members. */
   public void contactEtcd() {
-    for (Side side : pair.sides()) {
+    for (PairSide side : pair.sides()) {
       try {
         etcd(side);
       } catch (InvalidConfigurationException | ConfigException e) {
@@ -171,7 +171,7 @@ public final class PairSession implements Operator, AutoCloseable {
    * Makes the tuning of the connectors that replicate from a side binding, for a failover from that
    * side.
    */
-  public void keepTuningFrom(Side side) {
+  public void keepTuningFrom(PairSide side) {
     oldPrimary = side;
   }
 
@@ -219,7 +219,7 @@ public final class PairSession implements Operator, AutoCloseable {
     return logNames;
   }
 
-  boolean isLost(Side side) {
+  boolean isLost(PairSide side) {
     return side.equals(lost);
   }
 
@@ -259,8 +259,8 @@ public final class PairSession implements Operator, AutoCloseable {
   }
 
   /** The etcd cluster of a side, with the keys that a direction replicates. */
-  public Site site(PairLink direction, Side side) throws InterruptedException {
-    MirrorEnd end = side.etcd();
+  public Site site(PairLink direction, PairSide side) throws InterruptedException {
+    ClusterAccess end = side.etcd();
     Scope scope = direction.keys();
     return Site.ofSink(
         side.name(),
@@ -302,10 +302,10 @@ public final class PairSession implements Operator, AutoCloseable {
   }
 
   /** Returns the standby of the sink among some registered connectors. */
-  Standby standby(
+  StandbyAccess standby(
       PairLink link, Replication.Position applied, Map<ConnectorRole, RegisteredConnector> found)
       throws InterruptedException {
-    return Standby.of(standby(link), link.id(), applied, drainRequests.of(link, found));
+    return StandbyAccess.of(standby(link), link.id(), applied, drainRequests.of(link, found));
   }
 
   RepairStore repairs(PairLink link) throws InterruptedException {
@@ -316,7 +316,7 @@ public final class PairSession implements Operator, AutoCloseable {
         new LinkId(link.id(), link.baseRevision()));
   }
 
-  public EtcdConnection etcd(Side side) {
+  public EtcdConnection etcd(PairSide side) {
     return clusters.computeIfAbsent(
         side, each -> new EtcdConnection(each, isLost(each), timeout, etcdContact, out));
   }
@@ -374,7 +374,7 @@ public final class PairSession implements Operator, AutoCloseable {
   }
 
   /** The connectors of a direction at a side; null if its workers do not answer. */
-  public PairConnectors find(PairLink direction, Side side) throws InterruptedException {
+  public PairConnectors find(PairLink direction, PairSide side) throws InterruptedException {
     if (outages.containsKey(side)) {
       return null;
     }
@@ -400,12 +400,12 @@ public final class PairSession implements Operator, AutoCloseable {
   }
 
   /** Treats the workers of a side as unreachable for the rest of the session. */
-  void recordOutage(Side side, RsmException cause) {
+  void recordOutage(PairSide side, RsmException cause) {
     outages.put(side, cause.getMessage());
   }
 
   /** Why {@link #find} has returned null for a side. */
-  public String outage(Side side) {
+  public String outage(PairSide side) {
     return outages.get(side);
   }
 

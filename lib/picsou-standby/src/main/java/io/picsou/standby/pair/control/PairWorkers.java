@@ -16,7 +16,7 @@ import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.EtcdConnection;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.planner.Action.Call;
 import io.picsou.standby.pair.progress.ProgressOutput;
 import io.picsou.standby.pair.rest.RegisteredConnector;
@@ -42,8 +42,8 @@ public final class PairWorkers {
   /** Ends the name of a stopped copy, which keeps a connector's settings while that is deleted. */
   private static final String BACKUP = "-backup";
 
-  private final Map<Side, ConnectCluster> workers;
-  private final Function<Side, EtcdConnection> etcd;
+  private final Map<PairSide, ConnectCluster> workers;
+  private final Function<PairSide, EtcdConnection> etcd;
   private final Set<Finding> warnings = new HashSet<>();
   private final Precedents precedents = new Precedents();
   private final ProgressOutput out;
@@ -53,13 +53,15 @@ public final class PairWorkers {
    * @param etcd is used only for checks
    */
   PairWorkers(
-      Map<Side, ConnectCluster> workers, Function<Side, EtcdConnection> etcd, ProgressOutput out) {
+      Map<PairSide, ConnectCluster> workers,
+      Function<PairSide, EtcdConnection> etcd,
+      ProgressOutput out) {
     this.workers = Map.copyOf(workers);
     this.etcd = etcd;
     this.out = out;
   }
 
-  public ConnectCluster at(Side side) {
+  public ConnectCluster at(PairSide side) {
     return workers.get(side);
   }
 
@@ -100,10 +102,10 @@ public final class PairWorkers {
    *
    * @param where selects the sides whose workers are queried
    */
-  Map<ConnectorRole, RegisteredConnector> find(PairLink link, Predicate<Side> where)
+  Map<ConnectorRole, RegisteredConnector> find(PairLink link, Predicate<PairSide> where)
       throws InterruptedException {
-    Map<Side, Map<String, RegisteredConnector>> all = new HashMap<>();
-    for (Map.Entry<Side, ConnectCluster> each : workers.entrySet()) {
+    Map<PairSide, Map<String, RegisteredConnector>> all = new HashMap<>();
+    for (Map.Entry<PairSide, ConnectCluster> each : workers.entrySet()) {
       if (where.test(each.getKey())) {
         all.put(each.getKey(), each.getValue().connectors());
       }
@@ -124,7 +126,7 @@ public final class PairWorkers {
   }
 
   /** Like {@link #find}, but the tasks of workers that do not answer are UNREACHABLE. */
-  public Map<ConnectorRole, RegisteredConnector> observe(PairLink link, Side side)
+  public Map<ConnectorRole, RegisteredConnector> observe(PairLink link, PairSide side)
       throws InterruptedException {
     Map<ConnectorRole, RegisteredConnector> found = find(link, side::equals);
     Set<WorkerAddress> lost = at(side).unreachable().keySet();
@@ -133,7 +135,8 @@ public final class PairWorkers {
   }
 
   /** Returns the other connectors that write to a side's etcd cluster. */
-  List<RegisteredConnector> otherEtcdSinks(PairLink link, Side side) throws InterruptedException {
+  List<RegisteredConnector> otherEtcdSinks(PairLink link, PairSide side)
+      throws InterruptedException {
     String members = side.settings().get(EtcdConfig.ENDPOINTS);
     return workers.get(side).connectors().values().stream()
         .filter(each -> each.setting("connector.class").contains("EtcdSink"))

@@ -5,7 +5,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.planner.Action;
 import io.picsou.standby.pair.planner.Action.Call;
 import io.picsou.standby.pair.planner.Action.Result;
@@ -89,7 +89,7 @@ public final class Reconciler {
    *
    * @param standby null unless the goal is a delivery or a drain
    */
-  Result run(Goal goal, Standby standby) throws InterruptedException {
+  Result run(Goal goal, StandbyAccess standby) throws InterruptedException {
     offsets.clear();
     changes.clear();
     LinkState state = observe(goal, standby);
@@ -109,7 +109,7 @@ public final class Reconciler {
           journal = journal.with(call, send(call, standby), time.now());
         } else if (action instanceof Wait wait) {
           waiting.set(wait.subject());
-          for (Side side : sidesOf(goal)) {
+          for (PairSide side : sidesOf(goal)) {
             workers.at(side).contactAgain();
           }
           time.sleep(POLL_INTERVAL);
@@ -126,7 +126,7 @@ public final class Reconciler {
   }
 
   /** Returns false if it has abandoned the request. */
-  private boolean stopUnlessReached(Call stop, Goal goal, Standby standby)
+  private boolean stopUnlessReached(Call stop, Goal goal, StandbyAccess standby)
       throws InterruptedException {
     changes.add(stop);
     Duration overdueAt = time.now().plus(ConnectCluster.OPTIONAL_TIMEOUT);
@@ -156,7 +156,7 @@ public final class Reconciler {
   }
 
   /** A stop that has waited for a rebalance takes effect just after the tasks have returned. */
-  private boolean keepsHolding(Goal goal, Standby standby) throws InterruptedException {
+  private boolean keepsHolding(Goal goal, StandbyAccess standby) throws InterruptedException {
     if (!holds(goal, standby)) {
       return false;
     }
@@ -165,7 +165,7 @@ public final class Reconciler {
   }
 
   /** Whether a command that began now would have nothing to do. */
-  private boolean holds(Goal goal, Standby standby) throws InterruptedException {
+  private boolean holds(Goal goal, StandbyAccess standby) throws InterruptedException {
     LinkState state = observe(goal, standby);
     received = Math.max(received, state.received());
     return ConnectorPlanner.next(goal, state, Journal.begin(state, time.now()))
@@ -183,12 +183,12 @@ public final class Reconciler {
     return received;
   }
 
-  private LinkState observe(Goal goal, Standby standby) throws InterruptedException {
+  private LinkState observe(Goal goal, StandbyAccess standby) throws InterruptedException {
     Map<ConnectorRole, RegisteredConnector> connectors = new EnumMap<>(ConnectorRole.class);
     Map<ConnectorRole, RegisteredConnector> backups = new EnumMap<>(ConnectorRole.class);
     boolean hasLostWorker = false;
     Duration changeTimeout = Duration.ZERO;
-    for (Side side : sidesOf(goal)) {
+    for (PairSide side : sidesOf(goal)) {
       ConnectCluster cluster = workers.at(side);
       Map<String, RegisteredConnector> all = cluster.connectors();
       Set<WorkerAddress> lost = cluster.unreachable().keySet();
@@ -214,12 +214,12 @@ public final class Reconciler {
         link.pair().isDeclared());
   }
 
-  private List<Side> sidesOf(Goal goal) {
+  private List<PairSide> sidesOf(Goal goal) {
     return goal.roles().stream().map(link::sideOf).distinct().toList();
   }
 
   /** Returns the answer to a check, and false for any other call. */
-  private boolean send(Call call, Standby standby) throws InterruptedException {
+  private boolean send(Call call, StandbyAccess standby) throws InterruptedException {
     ConnectorRole role = call.role();
     switch (call.operation()) {
       case CHECK_ORPHANED -> {

@@ -126,7 +126,7 @@ final class RestDeployment implements Deployment {
     return true;
   }
 
-  private void applyUpdate(Map<ConnectorRole, RegisteredConnector> found, Standby standby)
+  private void applyUpdate(Map<ConnectorRole, RegisteredConnector> found, StandbyAccess standby)
       throws InterruptedException {
     Reconciler reconciler = session.reconciler(link);
     // After a planned switch, the checkpoint exists before the sources have any offset.
@@ -155,7 +155,8 @@ final class RestDeployment implements Deployment {
   }
 
   /** A link that is only slow must not fail the command because the workers forbid its repair. */
-  private void repair(Map<ConnectorRole, RegisteredConnector> found, Standby standby, Damage known)
+  private void repair(
+      Map<ConnectorRole, RegisteredConnector> found, StandbyAccess standby, Damage known)
       throws InterruptedException {
     try {
       health.onNewTopics(

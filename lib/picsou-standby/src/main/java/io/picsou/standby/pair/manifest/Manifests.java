@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.standby.pair.model.Pair;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -36,36 +36,37 @@ public record Manifests(Path directory, ManifestFormat format, String cluster) {
   /**
    * Parses a side's settings {@code command.manifests.*}. A relative path starts at the pair file.
    */
-  public static Manifests of(Pair pair, Side side) {
-    String directory = side.settings().getOrDefault(Side.MANIFEST_DIRECTORY, "").strip();
+  public static Manifests of(Pair pair, PairSide side) {
+    String directory = side.settings().getOrDefault(PairSide.MANIFEST_DIRECTORY, "").strip();
     if (directory.isEmpty()) {
-      throw invalid(pair, "%s is missing for side %s".formatted(Side.MANIFEST_DIRECTORY, side));
+      throw invalid(pair, "%s is missing for side %s".formatted(PairSide.MANIFEST_DIRECTORY, side));
     }
     ManifestFormat format =
-        switch (side.settings().getOrDefault(Side.MANIFEST_FORMAT, "json").strip()) {
+        switch (side.settings().getOrDefault(PairSide.MANIFEST_FORMAT, "json").strip()) {
           case "json" -> ManifestFormat.JSON;
           case "strimzi" -> ManifestFormat.STRIMZI;
-          default -> throw invalid(pair, Side.MANIFEST_FORMAT + " must be json or strimzi");
+          default -> throw invalid(pair, PairSide.MANIFEST_FORMAT + " must be json or strimzi");
         };
     Matcher service =
         STRIMZI_SERVICE.matcher(String.valueOf(side.addresses().get(0).base().getHost()));
     String cluster =
         side.settings()
-            .getOrDefault(Side.MANIFEST_CLUSTER, service.matches() ? service.group(1) : side.name())
+            .getOrDefault(
+                PairSide.MANIFEST_CLUSTER, service.matches() ? service.group(1) : side.name())
             .strip();
     for (String name : List.of(side.name(), pair.other(side).name(), cluster)) {
       if (format == ManifestFormat.STRIMZI && !KUBERNETES_NAME.matcher(name).matches()) {
         throw invalid(
             pair,
             "Kubernetes refuses the name '%s'. Use up to 63 lowercase letters, digits and hyphens for the sides and for %s"
-                .formatted(name, Side.MANIFEST_CLUSTER));
+                .formatted(name, PairSide.MANIFEST_CLUSTER));
       }
     }
     try {
       return new Manifests(
           Path.of(pair.file()).resolveSibling(directory).resolve(side.name()), format, cluster);
     } catch (InvalidPathException e) {
-      throw invalid(pair, Side.MANIFEST_DIRECTORY + ": " + e.getReason());
+      throw invalid(pair, PairSide.MANIFEST_DIRECTORY + ": " + e.getReason());
     }
   }
 

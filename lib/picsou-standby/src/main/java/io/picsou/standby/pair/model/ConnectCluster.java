@@ -70,7 +70,7 @@ public final class ConnectCluster {
   private static final String LEADER_CHECK = "-leader-check-";
   private static final ObjectMapper JSON = new ObjectMapper();
 
-  private final Side side;
+  private final PairSide side;
   private final RestSecurity defaults;
   private final ProgressOutput out;
   private final Map<WorkerAddress, ConnectClient> clients = new ConcurrentHashMap<>();
@@ -112,7 +112,7 @@ public final class ConnectCluster {
   }
 
   /** Reaches the workers by other means than HTTP. */
-  public ConnectCluster(Side side, Transport transport) {
+  public ConnectCluster(PairSide side, Transport transport) {
     this(side, new RestSecurity(null, null, null, null), ProgressOutput.silent());
     this.unreachable = Map.of();
     this.transport = transport;
@@ -121,7 +121,7 @@ public final class ConnectCluster {
   /**
    * @param defaults the credentials of the command line
    */
-  public ConnectCluster(Side side, RestSecurity defaults, ProgressOutput out) {
+  public ConnectCluster(PairSide side, RestSecurity defaults, ProgressOutput out) {
     this.side = side;
     this.defaults = defaults;
     this.out = out;

@@ -54,10 +54,10 @@ public enum ConnectorRole {
   private static final Set<String> PER_SIDE =
       Set.of(
           EtcdConfig.ENDPOINTS,
-          Side.RECEIVER_ADDRESSES,
-          Side.LOCAL_RECEIVER_ADDRESSES,
-          Side.SENT_TOPIC,
-          Side.RECEIVED_TOPIC);
+          PairSide.RECEIVER_ADDRESSES,
+          PairSide.LOCAL_RECEIVER_ADDRESSES,
+          PairSide.SENT_TOPIC,
+          PairSide.RECEIVED_TOPIC);
 
   private static final List<String> SOURCE_PREFIXES =
       List.of(
@@ -127,7 +127,7 @@ public enum ConnectorRole {
 
   /** The setting of a side that names this connector's topic. */
   public String topicSetting() {
-    return onSendingSide ? Side.SENT_TOPIC : Side.RECEIVED_TOPIC;
+    return onSendingSide ? PairSide.SENT_TOPIC : PairSide.RECEIVED_TOPIC;
   }
 
   /** The setting of the connector that names its topic. */
@@ -164,7 +164,7 @@ public enum ConnectorRole {
 
   /** Returns true if a setting in the pair file applies to this connector. */
   public boolean accepts(String key) {
-    if (key.equals(Side.LOCAL_RECEIVER_ADDRESSES)) {
+    if (key.equals(PairSide.LOCAL_RECEIVER_ADDRESSES)) {
       return this == PICSOU_SOURCE; // A side's senders have no use for its own receivers.
     }
     return defines(key)
@@ -181,7 +181,7 @@ public enum ConnectorRole {
     if (!hasSidePrefix && PER_SIDE.contains(key)) {
       return "put the name of a side before it";
     }
-    return Side.isForCommand(key) || Arrays.stream(values()).anyMatch(role -> role.accepts(key))
+    return PairSide.isForCommand(key) || Arrays.stream(values()).anyMatch(role -> role.accepts(key))
         ? null
         : "none of the mirror's connectors has such a setting";
   }

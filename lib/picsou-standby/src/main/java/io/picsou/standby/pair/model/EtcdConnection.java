@@ -9,9 +9,9 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.EtcdErrors;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.rsm.RsmException;
+import io.picsou.standby.failover.ClusterAccess;
 import io.picsou.standby.failover.Liveness;
 import io.picsou.standby.failover.Probes;
-import io.picsou.standby.mirror.MirrorEnd;
 import io.picsou.standby.pair.progress.ProgressOutput;
 import java.io.IOException;
 import java.time.Duration;
@@ -28,7 +28,7 @@ import java.util.Optional;
  * step runs without what an earlier one has failed to read. Not thread-safe.
  */
 public final class EtcdConnection implements EtcdCaller, AutoCloseable {
-  private final Side side;
+  private final PairSide side;
   private final Duration timeout;
   private final ProgressOutput out;
   private final List<KvClient> members = new ArrayList<>();
@@ -38,7 +38,7 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
   private volatile String lastFailure = "no response";
 
   /** These are null until the members have answered or timed out. */
-  private MirrorEnd ordered;
+  private ClusterAccess ordered;
 
   private EtcdConfig config;
 
@@ -54,7 +54,7 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
    * @param timeout how long a request may take if the cluster accepts connections
    */
   public EtcdConnection(
-      Side side, boolean isLost, Duration timeout, FirstContact round, ProgressOutput out) {
+      PairSide side, boolean isLost, Duration timeout, FirstContact round, ProgressOutput out) {
     this.timeout = isLost ? Duration.ZERO : timeout;
     this.side = side;
     this.out = out;
@@ -92,9 +92,9 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
    */
   public EtcdConfig config() throws InterruptedException {
     if (config == null) {
-      MirrorEnd end = side.etcd();
+      ClusterAccess end = side.etcd();
       List<String> endpoints =
-          new ArrayList<>(Side.items(end.settings().get(EtcdConfig.ENDPOINTS)));
+          new ArrayList<>(PairSide.items(end.settings().get(EtcdConfig.ENDPOINTS)));
       try (ProgressOutput.Waiting wait = out.beginWait()) {
         wait.set("etcd of %s to answer".formatted(side.name()));
         Optional<KvClient> answering = awaitMember();
@@ -107,7 +107,7 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
       }
       Map<String, String> settings = new HashMap<>(end.settings());
       settings.put(EtcdConfig.ENDPOINTS, String.join(",", endpoints));
-      ordered = new MirrorEnd(settings, end.names());
+      ordered = new ClusterAccess(settings, end.names());
       config = ordered.config();
       client = new KvClient(config, FirstContact.LONG_TIMEOUT, timeout);
     }
@@ -134,7 +134,7 @@ public final class EtcdConnection implements EtcdCaller, AutoCloseable {
   }
 
   /** Returns the unparsed form of {@link #config}. */
-  public MirrorEnd end() throws InterruptedException {
+  public ClusterAccess end() throws InterruptedException {
     config();
     return ordered;
   }

@@ -31,19 +31,19 @@ import java.util.stream.Collectors;
  * @param logs the names of the sides' logs, by the name of the side, as far as they are known
  */
 public record Pair(
-    String file, List<Side> sides, Map<String, String> common, Map<String, String> logs) {
+    String file, List<PairSide> sides, Map<String, String> common, Map<String, String> logs) {
   public Pair {
     sides = List.copyOf(sides);
     common = Map.copyOf(common);
     logs = Map.copyOf(logs);
   }
 
-  public Pair(String file, List<Side> sides, Map<String, String> common) {
+  public Pair(String file, List<PairSide> sides, Map<String, String> common) {
     this(file, sides, common, Map.of());
   }
 
   /** Returns the {@code rsm.id} of the log that is read from a side. By default it is its name. */
-  public String log(Side side) {
+  public String log(PairSide side) {
     return logs.getOrDefault(side.name(), side.name());
   }
 
@@ -62,7 +62,7 @@ public record Pair(
         .anyMatch(key -> key.startsWith("command.manifests."));
   }
 
-  Pair withLog(Side side, String log) {
+  Pair withLog(PairSide side, String log) {
     Map<String, String> named = new TreeMap<>(logs);
     named.put(side.name(), log);
     return new Pair(file, sides, common, named);
@@ -77,7 +77,7 @@ public record Pair(
     Map<String, String> all = new TreeMap<>(ConnectorFile.read(file).settings());
     List<String> names =
         all.keySet().stream()
-            .filter(key -> key.matches("[A-Za-z0-9_-]+\\." + Side.WORKERS))
+            .filter(key -> key.matches("[A-Za-z0-9_-]+\\." + PairSide.WORKERS))
             .map(key -> key.substring(0, key.indexOf('.')))
             .toList();
     if (names.size() != 2) {
@@ -87,20 +87,20 @@ public record Pair(
                   .formatted(
                       file,
                       names.isEmpty() ? "no side" : String.join(", ", names),
-                      Side.WORKERS,
-                      Side.WORKERS)));
+                      PairSide.WORKERS,
+                      PairSide.WORKERS)));
     }
-    List<Side> sides =
-        names.stream().map(name -> new Side(name, extract(all, name + "."))).toList();
+    List<PairSide> sides =
+        names.stream().map(name -> new PairSide(name, extract(all, name + "."))).toList();
     new Pair(file.toString(), sides, all).check();
     return new Pair(file.toString(), sides.stream().map(side -> inherit(side, all)).toList(), all);
   }
 
-  private static Side inherit(Side side, Map<String, String> common) {
+  private static PairSide inherit(PairSide side, Map<String, String> common) {
     Map<String, String> settings = new TreeMap<>(common);
-    settings.keySet().removeIf(key -> !Side.inherits(key));
+    settings.keySet().removeIf(key -> !PairSide.inherits(key));
     settings.putAll(side.settings());
-    return new Side(side.name(), settings);
+    return new PairSide(side.name(), settings);
   }
 
   /** Removes the settings with a side's prefix, and returns them without that prefix. */
@@ -117,12 +117,12 @@ public record Pair(
 
   private void check() {
     List<String> problems = new ArrayList<>();
-    for (Side side : sides) {
+    for (PairSide side : sides) {
       if (side.settings().getOrDefault(EtcdConfig.ENDPOINTS, "").isBlank()) {
         problems.add("%s: %s.%s is missing".formatted(file, side.name(), EtcdConfig.ENDPOINTS));
       }
       if (side.workers().isEmpty()) {
-        problems.add("%s: %s.%s is empty".formatted(file, side.name(), Side.WORKERS));
+        problems.add("%s: %s.%s is empty".formatted(file, side.name(), PairSide.WORKERS));
       }
       if (side.settings().getOrDefault(EtcdConfig.ENDPOINTS, "").contains("@")) {
         problems.add(
@@ -133,7 +133,7 @@ public record Pair(
       addWrongAddresses(side, problems);
       addWrongTopics(side, problems);
       side.settings().keySet().stream()
-          .filter(key -> !key.equals(Side.WORKERS))
+          .filter(key -> !key.equals(PairSide.WORKERS))
           .forEach(key -> addProblem(side.name() + ".", key, problems));
     }
     common.keySet().forEach(key -> addProblem("", key, problems));
@@ -142,29 +142,29 @@ public record Pair(
     }
   }
 
-  private void addWrongAddresses(Side side, List<String> problems) {
+  private void addWrongAddresses(PairSide side, List<String> problems) {
     try {
       side.workers().forEach(WorkerAddress::parse);
     } catch (IllegalArgumentException e) {
       // A comma splits a password, and the part before it no longer looks like one.
       String problem =
-          side.settings().get(Side.WORKERS).contains("@")
+          side.settings().get(PairSide.WORKERS).contains("@")
               ? "an address is malformed. Percent-encode the password, or use workers.password"
               : e.getMessage();
-      problems.add("%s: %s.%s: %s".formatted(file, side.name(), Side.WORKERS, problem));
+      problems.add("%s: %s.%s: %s".formatted(file, side.name(), PairSide.WORKERS, problem));
     }
   }
 
-  private void addWrongTopics(Side side, List<String> problems) {
-    for (String key : List.of(Side.SENT_TOPIC, Side.RECEIVED_TOPIC)) {
+  private void addWrongTopics(PairSide side, List<String> problems) {
+    for (String key : List.of(PairSide.SENT_TOPIC, PairSide.RECEIVED_TOPIC)) {
       String topic = side.settings().get(key);
       if (topic != null && !RecordSettings.isTopicName(topic)) {
         problems.add(
             "%s: %s.%s: '%s' is not a topic name".formatted(file, side.name(), key, topic));
       }
     }
-    String sent = side.settings().get(Side.SENT_TOPIC);
-    if (sent != null && sent.equals(side.settings().get(Side.RECEIVED_TOPIC))) {
+    String sent = side.settings().get(PairSide.SENT_TOPIC);
+    if (sent != null && sent.equals(side.settings().get(PairSide.RECEIVED_TOPIC))) {
       problems.add("%s: %s needs two different topics".formatted(file, side.name()));
     }
   }
@@ -185,7 +185,7 @@ public record Pair(
    *
    * @throws InvalidConfigurationException if there is none
    */
-  public Side side(String name) {
+  public PairSide side(String name) {
     return sides.stream()
         .filter(each -> each.name().equals(name))
         .findFirst()
@@ -202,7 +202,7 @@ public record Pair(
     return file;
   }
 
-  public Side other(Side side) {
+  public PairSide other(PairSide side) {
     return sides.get(0).equals(side) ? sides.get(1) : sides.get(0);
   }
 }

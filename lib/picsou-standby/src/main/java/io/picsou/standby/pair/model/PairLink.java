@@ -29,7 +29,13 @@ import java.util.stream.Stream;
  * @param replace whether the sink may overwrite foreign keys in the target
  */
 public record PairLink(
-    Pair pair, Side from, Side to, String id, int generation, long baseRevision, boolean replace) {
+    Pair pair,
+    PairSide from,
+    PairSide to,
+    String id,
+    int generation,
+    long baseRevision,
+    boolean replace) {
   public static final String LINK = "picsou.link.id";
   public static final String ACK_QUORUM = "picsou.ack.quorum";
   public static final String LISTEN = "picsou.listen";
@@ -123,7 +129,7 @@ public record PairLink(
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
 
   /** Returns a link with a new, unique ID. */
-  public static PairLink withNewId(Pair pair, Side from, Side to, boolean replace) {
+  public static PairLink withNewId(Pair pair, PairSide from, PairSide to, boolean replace) {
     String id =
         title(from, to)
             + "-"
@@ -137,7 +143,7 @@ public record PairLink(
     return withNewId(pair, to, from, false);
   }
 
-  private static String title(Side from, Side to) {
+  private static String title(PairSide from, PairSide to) {
     return from.name() + "-to-" + to.name();
   }
 
@@ -186,23 +192,23 @@ public record PairLink(
   }
 
   /** Returns a copy in which the log that is read from a side has another name. */
-  public PairLink withLog(Side side, String log) {
+  public PairLink withLog(PairSide side, String log) {
     return new PairLink(pair.withLog(side, log), from, to, id, generation, baseRevision, replace);
   }
 
   /** Returns the side whose workers run a connector. */
-  public Side sideOf(ConnectorRole role) {
+  public PairSide sideOf(ConnectorRole role) {
     return role.isOnSendingSide() ? from : to;
   }
 
   /** Returns the two connectors that the workers of a side run. */
-  public List<ConnectorRole> rolesAt(Side side) {
+  public List<ConnectorRole> rolesAt(PairSide side) {
     return Stream.of(ConnectorRole.values()).filter(role -> sideOf(role).equals(side)).toList();
   }
 
   /** Returns a connector's settings: the defaults that need no negotiation, and the pair file. */
   public Map<String, String> settings(ConnectorRole role) {
-    Side side = sideOf(role);
+    PairSide side = sideOf(role);
     Map<String, String> settings = new TreeMap<>(CONVERTERS);
     settings.putAll(role.isSource() ? SOURCE_DEFAULTS : SINK_DEFAULTS);
     settings.put("connector.class", role.type());
@@ -272,8 +278,8 @@ public record PairLink(
   private static void putAccepted(
       ConnectorRole role, Map<String, String> given, Map<String, String> to) {
     given.entrySet().stream()
-        .filter(
-            each -> role.accepts(each.getKey()) && !each.getKey().equals(Side.RECEIVER_ADDRESSES))
+        .filter(each ->
+            role.accepts(each.getKey()) && !each.getKey().equals(PairSide.RECEIVER_ADDRESSES))
         .forEach(each -> to.put(each.getKey(), each.getValue()));
   }
 
@@ -314,7 +320,7 @@ public record PairLink(
                 to.name(),
                 "picsou.receiving.replicas",
                 replicas(to),
-                Side.RECEIVER_ADDRESSES,
+                PairSide.RECEIVER_ADDRESSES,
                 to.receiverAddresses()));
     if (role.isSource()) {
       settings.put(LISTEN, to.defaultListenAddress());
@@ -342,7 +348,7 @@ public record PairLink(
   }
 
   private List<String> list(String setting) {
-    return Side.items(scope(setting));
+    return PairSide.items(scope(setting));
   }
 
   /** A side's prefixes also apply to the reverse direction, which would otherwise delete keys. */
@@ -351,7 +357,7 @@ public record PairLink(
     return from.settings().getOrDefault(setting, pair.common().getOrDefault(setting, ofOtherSide));
   }
 
-  private static String replicas(Side side) {
+  private static String replicas(PairSide side) {
     return IntStream.range(0, side.replicas())
         .mapToObj(Integer::toString)
         .collect(Collectors.joining(","));

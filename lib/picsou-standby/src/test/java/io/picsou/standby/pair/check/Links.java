@@ -2,7 +2,7 @@ package io.picsou.standby.pair.check;
 
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import java.util.List;
 import java.util.Map;
 import java.util.regex.Pattern;
@@ -17,7 +17,7 @@ final class Links {
    * of a setting counts.
    */
   static PairLink with(String lines) {
-    List<Side> sides = List.of(side("a", lines), side("b", lines));
+    List<PairSide> sides = List.of(side("a", lines), side("b", lines));
     return new PairLink(
         new Pair("pair", sides, section(lines, "(?![ab]\\.)")),
         sides.get(0),
@@ -28,9 +28,9 @@ final class Links {
         false);
   }
 
-  private static Side side(String name, String lines) {
+  private static PairSide side(String name, String lines) {
     String addresses = "%s.workers=%1$s %1$s.etcd.endpoints=%1$s:1,%1$s:2,%1$s:3 ".formatted(name);
-    return new Side(name, section(addresses + lines, name + "\\."));
+    return new PairSide(name, section(addresses + lines, name + "\\."));
   }
 
   private static Map<String, String> section(String lines, String prefix) {

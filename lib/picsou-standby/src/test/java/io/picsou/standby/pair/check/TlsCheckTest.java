@@ -6,7 +6,7 @@ import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.X509Bundle;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -38,8 +38,8 @@ class TlsCheckTest {
   }
 
   private String findings() {
-    Side from = new Side("a", a);
-    Side to = new Side("b", b);
+    PairSide from = new PairSide("a", a);
+    PairSide to = new PairSide("b", b);
     return new TlsCheck(
             PairLink.withNewId(new Pair("pair", List.of(from, to), Map.of()), from, to, false))
         .run()
@@ -107,8 +107,8 @@ class TlsCheckTest {
   void warnsThirtyDaysBeforeACertificateExpires() throws Exception {
     Instant end = Instant.parse("2100-01-31T00:00:00Z");
     secure(a, new CertificateBuilder().notAfter(end), authority());
-    Side side = new Side("a", a);
-    Pair pair = new Pair("pair", List.of(side, new Side("b", b)), Map.of());
+    PairSide side = new PairSide("a", a);
+    Pair pair = new Pair("pair", List.of(side, new PairSide("b", b)), Map.of());
 
     assertThat(new ExpiryCheck(end.minus(Duration.ofDays(31))).ofFiles(pair, side)).isEmpty();
     assertThat(new ExpiryCheck(end.minus(Duration.ofDays(29))).ofFiles(pair, side))

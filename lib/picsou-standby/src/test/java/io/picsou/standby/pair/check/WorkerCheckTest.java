@@ -12,7 +12,7 @@ import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.progress.ProgressOutput;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import io.picsou.standby.pair.rest.RestSecurity;
@@ -40,7 +40,7 @@ class WorkerCheckTest {
   private volatile String unknown = "nothing";
   private volatile boolean hasStarted;
   private HttpServer server;
-  private Side side;
+  private PairSide side;
   private ConnectCluster workers;
 
   @BeforeEach
@@ -49,7 +49,8 @@ class WorkerCheckTest {
     server.createContext("/", this::respond);
     server.start();
     String address = "127.0.0.1:" + server.getAddress().getPort();
-    side = new Side("a", Map.of("workers", address, "etcd.endpoints", "a0:1", "topic.sent", "t"));
+    side =
+        new PairSide("a", Map.of("workers", address, "etcd.endpoints", "a0:1", "topic.sent", "t"));
     workers =
         new ConnectCluster(side, new RestSecurity(null, null, null, null), ProgressOutput.silent());
   }
@@ -102,7 +103,7 @@ class WorkerCheckTest {
   }
 
   private PairLink link(Map<String, String> common) {
-    Side other = new Side("b", Map.of("workers", "b0", "etcd.endpoints", "b0:1,b1:1,b2:1"));
+    PairSide other = new PairSide("b", Map.of("workers", "b0", "etcd.endpoints", "b0:1,b1:1,b2:1"));
     return PairLink.withNewId(new Pair("pair", List.of(side, other), common), side, other, false);
   }
 
@@ -176,7 +177,7 @@ class WorkerCheckTest {
   @Test
   void oneOldWorkerKeepsTheStandardQuorum() throws InterruptedException {
     String address = side.workers().get(0);
-    Side mixed = new Side("a", Map.of("workers", address + "," + address + "/old"));
+    PairSide mixed = new PairSide("a", Map.of("workers", address + "," + address + "/old"));
     workers =
         new ConnectCluster(
             mixed, new RestSecurity(null, null, null, null), ProgressOutput.silent());
@@ -218,7 +219,7 @@ class WorkerCheckTest {
     String address = side.workers().get(0);
     workers =
         new ConnectCluster(
-            new Side("a", Map.of("workers", address + "," + address + "/second")),
+            new PairSide("a", Map.of("workers", address + "," + address + "/second")),
             new RestSecurity(null, null, null, null),
             ProgressOutput.silent());
   }
@@ -229,7 +230,7 @@ class WorkerCheckTest {
       throws InterruptedException {
     server.createContext("/down", HttpExchange::close);
     String address = side.workers().get(0);
-    Side two = new Side("a", Map.of("workers", address + first + "," + address + second));
+    PairSide two = new PairSide("a", Map.of("workers", address + first + "," + address + second));
     workers =
         new ConnectCluster(two, new RestSecurity(null, null, null, null), ProgressOutput.silent());
 

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.planner.Action;
 import io.picsou.standby.pair.planner.Action.Call;
 import io.picsou.standby.pair.planner.Action.Operation;
@@ -89,7 +89,7 @@ class HandoverTest {
         Map<String, String> before = file(a, b, false);
         Map<String, String> after = file(newA, newB, false);
         begin(before);
-        Side.items(removed).forEach(model::kill);
+        PairSide.items(removed).forEach(model::kill);
 
         interrupted = !start(after, requests, new Killed());
 
@@ -488,7 +488,7 @@ class HandoverTest {
     PairWorkers workers = model.workers(link);
     if (sequel == Sequel.STOP) {
       model.reconciler(link).require(new Goal.Restored(ConnectorRole.STOP_ORDER));
-      for (Side side : List.of(link.to(), link.from())) {
+      for (PairSide side : List.of(link.to(), link.from())) {
         PairConnectors.find(workers, link, side).stop(model.reconciler(link));
       }
     } else if (sequel == Sequel.DRAIN || sequel == Sequel.DRAIN_WITHOUT_PRIMARY) {

@@ -16,7 +16,7 @@ import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.progress.FakeTime;
 import io.picsou.standby.pair.progress.ProgressOutput;
 import io.picsou.standby.pair.rest.ConnectClient.Request;
@@ -42,7 +42,7 @@ import java.util.stream.IntStream;
  * works only while the command sleeps, or in {@link #settle}, so a drain that ends early is
  * noticed.
  */
-final class LinkModel implements Standby {
+final class LinkModel implements StandbyAccess {
   private static final ObjectMapper JSON = new ObjectMapper();
   private static final String ID = "a-to-b-1";
 
@@ -115,24 +115,24 @@ final class LinkModel implements Standby {
   static PairLink link(Map<String, String> file) {
     Map<String, String> common = new TreeMap<>(file);
     common.keySet().removeIf(key -> key.matches("[ab]\\..*"));
-    List<Side> sides = List.of(side("a", file), side("b", file));
+    List<PairSide> sides = List.of(side("a", file), side("b", file));
     return new PairLink(
         new Pair("pair", sides, common), sides.get(0), sides.get(1), ID, 0, 0, false);
   }
 
-  private static Side side(String name, Map<String, String> file) {
+  private static PairSide side(String name, Map<String, String> file) {
     Map<String, String> own = new TreeMap<>(Map.of("workers", "worker-" + name));
     file.forEach((key, value) -> {
       if (key.startsWith(name + ".")) {
         own.put(key.substring(2), value);
       }
     });
-    return new Side(name, own);
+    return new PairSide(name, own);
   }
 
   PairWorkers workers(PairLink link) {
-    Map<Side, ConnectCluster> clusters = new HashMap<>();
-    for (Side side : link.pair().sides()) {
+    Map<PairSide, ConnectCluster> clusters = new HashMap<>();
+    for (PairSide side : link.pair().sides()) {
       clusters.put(side, new ConnectCluster(side, (request, limit) -> answer(link, request)));
     }
     return new PairWorkers(
@@ -611,7 +611,7 @@ final class LinkModel implements Standby {
   }
 
   private List<String> endpoints(ConnectorRole role) {
-    return Side.items(settings.get(role).get("etcd.endpoints"));
+    return PairSide.items(settings.get(role).get("etcd.endpoints"));
   }
 
   private long offset(ConnectorRole source, int replica) {

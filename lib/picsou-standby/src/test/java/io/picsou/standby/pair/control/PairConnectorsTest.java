@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.common.collect.Sets;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import io.picsou.standby.pair.rest.RegisteredConnector.Task;
 import java.util.EnumMap;
@@ -35,7 +35,7 @@ class PairConnectorsTest {
   }
 
   private static boolean areForeign(
-      PairLink creator, Set<ConnectorRole> roles, Side side, String state) {
+      PairLink creator, Set<ConnectorRole> roles, PairSide side, String state) {
     Task instance = new Task(0, "worker", state, null);
     Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);
     for (ConnectorRole role : roles) {
@@ -53,7 +53,7 @@ class PairConnectorsTest {
   @Test
   void everySubsetOfNewConnectorsBelongsToTheirPair() {
     for (Set<ConnectorRole> left : Sets.powerSet(EnumSet.allOf(ConnectorRole.class))) {
-      for (Side side : List.of(OWN.from(), OWN.to())) {
+      for (PairSide side : List.of(OWN.from(), OWN.to())) {
         assertThat(areForeign(OWN, left, side, "STOPPED"))
             .as("%s at %s", left, side.name())
             .isFalse();
@@ -65,7 +65,7 @@ class PairConnectorsTest {
   @ParameterizedTest
   @CsvSource({"PICSOU_SINK, ETCD_SOURCE", "PICSOU_SOURCE, ETCD_SINK"})
   void connectorsOfAnotherPairAreForeign(ConnectorRole link, ConnectorRole etcd) {
-    Side side = OWN.sideOf(link);
+    PairSide side = OWN.sideOf(link);
     PairLink onSameWorkers = link("other", "own");
 
     assertThat(areForeign(onSameWorkers, Set.of(link, etcd), side, "STOPPED")).isTrue();

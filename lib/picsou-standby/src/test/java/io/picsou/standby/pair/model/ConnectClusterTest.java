@@ -34,7 +34,7 @@ class ConnectClusterTest {
   private final List<String> requests = new ArrayList<>();
   private final ConnectCluster workers =
       new ConnectCluster(
-          new Side("a", Map.of("workers", "a0")),
+          new PairSide("a", Map.of("workers", "a0")),
           (request, limit) -> {
             requests.add(request.toString());
             return responses.getOrDefault(request.toString(), () -> UNKNOWN).get();

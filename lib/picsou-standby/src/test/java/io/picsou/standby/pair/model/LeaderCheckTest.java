@@ -64,7 +64,7 @@ class LeaderCheckTest {
   private ConnectCluster workers(String others) {
     String addresses = "127.0.0.1:" + server.getAddress().getPort() + others;
     return new ConnectCluster(
-        new Side("a", Map.of("workers", addresses, "etcd.endpoints", "a0:1")),
+        new PairSide("a", Map.of("workers", addresses, "etcd.endpoints", "a0:1")),
         new RestSecurity(null, null, null, null),
         ProgressOutput.silent());
   }

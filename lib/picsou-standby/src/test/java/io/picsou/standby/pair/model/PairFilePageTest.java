@@ -23,10 +23,10 @@ class PairFilePageTest {
   /** Matches inline code. The group omits the star of a prefix. */
   private static final Pattern CODE = Pattern.compile("`([^`*\\s]+)\\*?`");
 
-  private static final Side A =
-      new Side("a", Map.of("workers", "wa", "etcd.endpoints", "a0:1,a1:1,a2:1"));
-  private static final Side B =
-      new Side("b", Map.of("workers", "wb", "etcd.endpoints", "b0:1,b1:1,b2:1"));
+  private static final PairSide A =
+      new PairSide("a", Map.of("workers", "wa", "etcd.endpoints", "a0:1,a1:1,a2:1"));
+  private static final PairSide B =
+      new PairSide("b", Map.of("workers", "wb", "etcd.endpoints", "b0:1,b1:1,b2:1"));
   private static final PairLink LINK =
       PairLink.withNewId(new Pair("pair", List.of(A, B), Map.of()), A, B, false);
 
@@ -86,10 +86,10 @@ class PairFilePageTest {
   void theSettingsOfSidesAndOfTheCommandAreListed() throws IOException, IllegalAccessException {
     Set<String> settings = connectorSettings();
     settings.removeIf(key -> !isAllowed(key) || isAllowedWithoutSide(key));
-    for (Field field : Side.class.getDeclaredFields()) {
+    for (Field field : PairSide.class.getDeclaredFields()) {
       if (Modifier.isStatic(field.getModifiers())) {
         field.setAccessible(true);
-        if (field.get(null) instanceof String key && Side.isForCommand(key)) {
+        if (field.get(null) instanceof String key && PairSide.isForCommand(key)) {
           settings.add(key);
         }
       }

@@ -12,8 +12,9 @@ import org.junit.jupiter.api.Test;
 /** Every setting that a pair's connectors can have must be classified. */
 class SettingKindTest {
   private static Set<String> allSettings() {
-    Side a = new Side("a", Map.of("workers", "wa", "etcd.endpoints", "a0:1", "topic.sent", "t"));
-    Side b = new Side("b", Map.of("workers", "wb", "etcd.endpoints", "b0:1"));
+    PairSide a =
+        new PairSide("a", Map.of("workers", "wa", "etcd.endpoints", "a0:1", "topic.sent", "t"));
+    PairSide b = new PairSide("b", Map.of("workers", "wb", "etcd.endpoints", "b0:1"));
     PairLink link = PairLink.withNewId(new Pair("pair", List.of(a, b), Map.of()), a, b, false);
     Set<String> settings = new TreeSet<>(ConnectorRole.passedPrefixes());
     for (ConnectorRole role : ConnectorRole.values()) {

@@ -135,7 +135,7 @@ public final class Comparison {
       return LogPair.factory(options.workload(), directory, FILE_BYTES);
     }
     EtcdMembers.program();
-    return trialDirectory -> EtcdPair.start(options, sites, trialDirectory);
+    return trialDirectory -> BenchEtcdPair.start(options, sites, trialDirectory);
   }
 
   private RoundResult run(Contender system, RsmPair.Factory factory, Sites sites, int round)
@@ -144,7 +144,7 @@ public final class Comparison {
     Duration before = options.timing().trial().multipliedBy(trials);
     watch.running(system.name(), before);
     try (RsmPair rsms = system.guarantee() == Guarantee.NOTHING ? NO_RSMS : factory.create(files);
-        Deployment deployment = system.deploy(options, sites, rsms, files);
+        BenchDeployment deployment = system.deploy(options, sites, rsms, files);
         Fleet fleet = Fleet.start(deployment.roles(), options.hosting(), sites, main, files)) {
       Trial trial =
           new Trial(

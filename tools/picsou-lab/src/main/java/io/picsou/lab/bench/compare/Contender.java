@@ -24,6 +24,6 @@ interface Contender {
    * @param rsms the source and the target of the entries
    * @param directory for the run's files; the caller deletes it afterwards
    */
-  Deployment deploy(CompareOptions options, Sites sites, RsmPair rsms, Path directory)
+  BenchDeployment deploy(CompareOptions options, Sites sites, RsmPair rsms, Path directory)
       throws IOException, InterruptedException;
 }

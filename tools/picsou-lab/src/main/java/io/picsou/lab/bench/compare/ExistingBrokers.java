@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param bootstrap a comma-separated list of host:port
  */
-record ExistingBrokers(String bootstrap, List<String> topics) implements Deployment.Servers {
+record ExistingBrokers(String bootstrap, List<String> topics) implements BenchDeployment.Servers {
   private static final Logger LOG = LoggerFactory.getLogger(ExistingBrokers.class);
   private static final Duration TIMEOUT = Duration.ofSeconds(15);
 

@@ -1,6 +1,6 @@
 package io.picsou.lab.bench.compare;
 
-import io.picsou.lab.bench.compare.Deployment.Cost;
+import io.picsou.lab.bench.compare.BenchDeployment.Cost;
 import io.picsou.lab.bench.replica.HostSample;
 import io.picsou.lab.bench.replica.MachineCpu;
 import io.picsou.lab.bench.replica.ReplicaSample;

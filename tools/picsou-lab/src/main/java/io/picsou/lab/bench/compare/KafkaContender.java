@@ -71,7 +71,7 @@ record KafkaContender() implements Contender {
   }
 
   @Override
-  public Deployment deploy(CompareOptions options, Sites sites, RsmPair rsms, Path directory)
+  public BenchDeployment deploy(CompareOptions options, Sites sites, RsmPair rsms, Path directory)
       throws IOException, InterruptedException {
     List<String> topics = new ArrayList<>();
     for (int link = 0; link < options.clusters().links(); link++) {
@@ -79,11 +79,11 @@ record KafkaContender() implements Contender {
     }
     String existing = options.hosting().bootstrap();
     if (existing != null) {
-      return new Deployment(
+      return new BenchDeployment(
           roles(options, existing, topics, rsms), new ExistingBrokers(existing, topics));
     }
     LocalBrokers brokers = LocalBrokers.start(options.hosting(), sites, directory);
-    return new Deployment(roles(options, brokers.bootstrap(), topics, rsms), brokers);
+    return new BenchDeployment(roles(options, brokers.bootstrap(), topics, rsms), brokers);
   }
 
   private List<RolePlan> roles(

@@ -34,7 +34,7 @@ record LinkContender(Strategy strategy) implements Contender {
   }
 
   @Override
-  public Deployment deploy(CompareOptions options, Sites sites, RsmPair rsms, Path directory) {
+  public BenchDeployment deploy(CompareOptions options, Sites sites, RsmPair rsms, Path directory) {
     List<RolePlan> roles = new ArrayList<>();
     for (int link = 0; link < options.clusters().links(); link++) {
       Map<String, String> settings = settings(link, options, sites);
@@ -42,7 +42,7 @@ record LinkContender(Strategy strategy) implements Contender {
       roles.addAll(of.receivers(ReplicaKind.RECEIVER, i -> withReplica(settings, i)));
       roles.addAll(of.senders(ReplicaKind.SENDER, i -> withReplica(settings, i)));
     }
-    return new Deployment(roles, Deployment.Servers.NONE);
+    return new BenchDeployment(roles, BenchDeployment.Servers.NONE);
   }
 
   /** Returns true for link settings. The replicas reject unknown ones when they parse them. */

@@ -14,7 +14,8 @@ import java.util.Optional;
 import java.util.stream.IntStream;
 
 /** The Kafka brokers that are started for one run of the Kafka baseline. */
-record LocalBrokers(LocalKafka kafka, List<CompilerMeter> compilers) implements Deployment.Servers {
+record LocalBrokers(LocalKafka kafka, List<CompilerMeter> compilers)
+    implements BenchDeployment.Servers {
   /** The number of brokers in the paper's evaluation. */
   static final int COUNT = 3;
 
@@ -53,14 +54,14 @@ record LocalBrokers(LocalKafka kafka, List<CompilerMeter> compilers) implements 
   }
 
   @Override
-  public Optional<Deployment.Cost> cost() throws IOException {
+  public Optional<BenchDeployment.Cost> cost() throws IOException {
     List<Long> pids = kafka.pids();
     if (pids.size() < COUNT) {
       throw new IOException("a Kafka broker exited during the run");
     }
     long now = System.nanoTime();
     return Optional.of(
-        new Deployment.Cost(
+        new BenchDeployment.Cost(
             pids.stream().mapToLong(ProcessMeter::cpuNanos).sum(),
             compilers.stream().mapToLong(each -> each.nanos(now)).sum(),
             pids.stream().mapToLong(ProcessMeter::peakBytes).sum()));

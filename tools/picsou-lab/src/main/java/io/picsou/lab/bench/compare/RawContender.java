@@ -30,17 +30,17 @@ record RawContender() implements Contender {
   }
 
   @Override
-  public Deployment deploy(CompareOptions options, Sites sites, RsmPair rsms, Path directory) {
+  public BenchDeployment deploy(CompareOptions options, Sites sites, RsmPair rsms, Path directory) {
     String receiver = ClusterOptions.NAMES.get(1);
     String address = sites.replica(receiver, 0).address() + ":" + LocalPorts.next();
     int entryBytes = EntryCodec.OVERHEAD_BYTES + options.workload().bytes();
     Map<String, String> settings =
         Map.of(RawStream.ADDRESS, address, RawStream.ENTRY_BYTES, String.valueOf(entryBytes));
-    return new Deployment(
+    return new BenchDeployment(
         List.of(
             role(ReplicaKind.RAW_RECEIVER, receiver, settings),
             role(ReplicaKind.RAW_SENDER, ClusterOptions.NAMES.get(0), settings)),
-        Deployment.Servers.NONE);
+        BenchDeployment.Servers.NONE);
   }
 
   private static RolePlan role(ReplicaKind kind, String cluster, Map<String, String> settings) {

@@ -1,6 +1,6 @@
 package io.picsou.lab.bench.compare;
 
-import io.picsou.lab.bench.compare.Deployment.Cost;
+import io.picsou.lab.bench.compare.BenchDeployment.Cost;
 import io.picsou.lab.bench.replica.SinkPlan;
 import io.picsou.lab.bench.replica.SourcePlan;
 import java.io.IOException;

@@ -51,7 +51,7 @@ final class Trial {
   private final Guarantee guarantee;
   private final RsmPair rsms;
   private final Fleet fleet;
-  private final Deployment.Servers servers;
+  private final BenchDeployment.Servers servers;
   private final Network network;
   private final Watch watch;
 
@@ -60,7 +60,7 @@ final class Trial {
       Guarantee guarantee,
       RsmPair rsms,
       Fleet fleet,
-      Deployment.Servers servers,
+      BenchDeployment.Servers servers,
       Network network,
       Watch watch) {
     this.options = options;
@@ -286,7 +286,8 @@ final class Trial {
     long lost = 0;
     List<String> problems = new ArrayList<>();
     for (int link = 0; link < last.length && guarantee != Guarantee.NOTHING; link++) {
-      Verification verification = new Verification(rsms.source(link, 0), last[link]);
+      ReceiverVerification verification =
+          new ReceiverVerification(rsms.source(link, 0), last[link]);
       List<String> names = names(link);
       if (guarantee == Guarantee.SHARE) {
         lost += verification.shares(names, receivers(reports, link));

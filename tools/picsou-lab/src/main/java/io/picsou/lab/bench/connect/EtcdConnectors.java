@@ -10,7 +10,7 @@ import io.picsou.lab.bench.net.TcpConditions;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.rest.RegisteredConnector.Task;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -110,13 +110,13 @@ final class EtcdConnectors implements EtcdReplication {
   }
 
   private static PairLink mirror(List<String> source, List<String> target, Endpoints endpoints) {
-    Side from = new Side("a", Map.of(EtcdConfig.ENDPOINTS, String.join(",", source)));
-    Side to =
-        new Side(
+    PairSide from = new PairSide("a", Map.of(EtcdConfig.ENDPOINTS, String.join(",", source)));
+    PairSide to =
+        new PairSide(
             "b",
             Map.of(
                 EtcdConfig.ENDPOINTS, String.join(",", target),
-                Side.RECEIVER_ADDRESSES, endpoints.places(),
+                PairSide.RECEIVER_ADDRESSES, endpoints.places(),
                 PairLink.LISTEN, endpoints.listen()));
     Pair pair = new Pair("the benchmark", List.of(from, to), Map.of());
     return PairLink.withNewId(pair, from, to, /* replace= */ false);

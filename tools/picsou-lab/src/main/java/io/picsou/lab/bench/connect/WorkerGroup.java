@@ -8,7 +8,7 @@ import io.picsou.standby.pair.check.AcceptedSettings;
 import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Side;
+import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.rest.ConnectClient;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import io.picsou.standby.pair.rest.RegisteredConnector.Task;
@@ -75,7 +75,7 @@ final class WorkerGroup {
     ConnectClient client = new ConnectClient(addresses, NO_SECURITY, REQUEST_TIMEOUT);
     rest =
         new ConnectCluster(
-            new Side(name, Map.of("workers", String.join(",", workers.urls()))),
+            new PairSide(name, Map.of("workers", String.join(",", workers.urls()))),
             (request, limit) ->
                 client.retry(request, START_TIMEOUT, each -> isTemporary(each), reason -> {}));
   }

@@ -34,7 +34,7 @@ final class DelayLine {
   private final FileChannel in;
   private final PacketLoss out;
   private final long delayNanos;
-  private final FrameQueue queue;
+  private final EthernetQueue queue;
   private final Thread writer;
 
   /** Only a writer without any frame needs to be woken by the next one. */
@@ -44,7 +44,7 @@ final class DelayLine {
     this.in = in;
     this.out = new PacketLoss(out, () -> ThreadLocalRandom.current().nextDouble(100) < lossPercent);
     this.delayNanos = delayNanos;
-    this.queue = new FrameQueue(capacityBytes);
+    this.queue = new EthernetQueue(capacityBytes);
     this.writer = new Thread(() -> orHalt(this::write), "delay-writer");
   }
 
@@ -88,7 +88,7 @@ final class DelayLine {
   }
 
   private void read() throws IOException {
-    ByteBuffer dropped = ByteBuffer.allocateDirect(FrameQueue.MAX_FRAME_BYTES);
+    ByteBuffer dropped = ByteBuffer.allocateDirect(EthernetQueue.MAX_FRAME_BYTES);
     while (true) {
       ByteBuffer frame = queue.reserve();
       if (frame == null) {

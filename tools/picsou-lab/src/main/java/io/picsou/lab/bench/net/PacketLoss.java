@@ -41,7 +41,7 @@ final class PacketLoss {
 
   private final WritableByteChannel out;
   private final BooleanSupplier losesNext;
-  private final ByteBuffer part = ByteBuffer.allocateDirect(FrameQueue.MAX_FRAME_BYTES);
+  private final ByteBuffer part = ByteBuffer.allocateDirect(EthernetQueue.MAX_FRAME_BYTES);
 
   PacketLoss(WritableByteChannel out, BooleanSupplier losesNext) {
     this.out = out;

@@ -1,7 +1,7 @@
 package io.picsou.lab.bench.replica;
 
 /** A crashed replica. Its endpoint keeps its connections open, but its protocol does nothing. */
-record CrashedReplica(AutoCloseable endpoint) implements Replica {
+record CrashedReplica(AutoCloseable endpoint) implements BenchReplica {
   @Override
   public void start(long originNanos) {}
 

@@ -21,7 +21,7 @@ public final class EntrySink implements AutoCloseable {
   private final LongSupplier clock;
   private final EntryLog log;
   private final SequenceRuns sequences;
-  private final Timeline timeline;
+  private final DeliveryTimes timeline;
   private final EntryDigest digest = new EntryDigest();
   private long last;
   private long entries;
@@ -36,7 +36,7 @@ public final class EntrySink implements AutoCloseable {
     this.clock = clock;
     this.log = EntryLog.open(plan);
     this.sequences = plan.gaps() ? new SequenceRuns() : null;
-    this.timeline = plan.timeline() ? new Timeline() : null;
+    this.timeline = plan.timeline() ? new DeliveryTimes() : null;
   }
 
   /** Opens a sink. Its log file must not exist yet. */

@@ -7,7 +7,7 @@ import io.picsou.rsm.EntryApplier;
 import java.util.Map;
 
 /** A receiver of the Kafka baseline, which passes the entries of a consumer shim to its sink. */
-final class KafkaReceiver implements Replica {
+final class KafkaReceiver implements BenchReplica {
   private final ConsumerShim shim;
   private final EntrySink sink;
 
@@ -16,7 +16,7 @@ final class KafkaReceiver implements Replica {
     this.sink = sink;
   }
 
-  static Replica open(RolePlan plan) {
+  static BenchReplica open(RolePlan plan) {
     EntrySink sink = EntrySink.open(plan.sink());
     try {
       ConsumerSettings settings = ConsumerSettings.of(plan.settings());

@@ -6,7 +6,7 @@ import io.picsou.baseline.kafka.ProducerShim;
 import java.util.Map;
 
 /** A sender of the Kafka baseline, which publishes its share of the log with a producer shim. */
-final class KafkaSender implements Replica {
+final class KafkaSender implements BenchReplica {
   private final int replica;
   private final ProducerShim shim;
   private final PacedSource source;
@@ -18,7 +18,7 @@ final class KafkaSender implements Replica {
   }
 
   /** Starts the shim at once. Its source returns no entries before {@link #start}. */
-  static Replica open(RolePlan plan) {
+  static BenchReplica open(RolePlan plan) {
     PacedSource source = new PacedSource(plan);
     try {
       ProducerSettings settings = ProducerSettings.of(plan.settings());

@@ -11,22 +11,22 @@ import java.time.Duration;
 import java.util.function.UnaryOperator;
 
 /** A receiver of any strategy, which passes the entries that its endpoint delivers to its sink. */
-final class LinkReceiver implements Replica {
+final class LinkReceiver implements BenchReplica {
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(50);
 
   private final ReceiverEndpoint endpoint;
   private final CountingReceiver arrivals;
   private final EntrySink sink;
-  private final WorkerThread drain;
+  private final StepThread drain;
 
   private LinkReceiver(RolePlan plan, ReceiverEndpoint endpoint, CountingReceiver arrivals) {
     this.arrivals = arrivals;
     this.endpoint = endpoint;
     this.sink = EntrySink.open(plan.sink());
-    this.drain = new WorkerThread("drain of " + plan.name(), this::drain);
+    this.drain = new StepThread("drain of " + plan.name(), this::drain);
   }
 
-  static Replica open(RolePlan plan) {
+  static BenchReplica open(RolePlan plan) {
     if (plan.faultMode() == FaultMode.CRASHED) {
       LinkConfig config = LinkSettings.read(plan.settings(), Side.RECEIVING);
       return new CrashedReplica(
@@ -40,7 +40,7 @@ final class LinkReceiver implements Replica {
    * Opens a receiver whose protocol is wrapped by the given function, so that tests can inject
    * faults.
    */
-  static Replica open(RolePlan plan, UnaryOperator<ReceiverProtocol> wrapper) {
+  static BenchReplica open(RolePlan plan, UnaryOperator<ReceiverProtocol> wrapper) {
     LinkConfig config = LinkSettings.read(plan.settings(), Side.RECEIVING);
     EndpointOptions options = config.options();
     int replica = config.replica();

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.Map;
 
 /** A sender of any strategy, which offers the entries of its source to its endpoint. */
-final class LinkSender implements Replica {
+final class LinkSender implements BenchReplica {
   private static final Duration POLL_TIMEOUT = Duration.ofMillis(50);
 
   /** Old entries are committed already, but connecting to etcd to read them may take a while. */
@@ -21,16 +21,16 @@ final class LinkSender implements Replica {
   private final SenderEndpoint endpoint;
   private final int receivers;
   private final PacedSource source;
-  private final WorkerThread feeder;
+  private final StepThread feeder;
 
   private LinkSender(RolePlan plan, SenderEndpoint endpoint, int receivers) {
     this.receivers = receivers;
     this.endpoint = endpoint;
     this.source = new PacedSource(plan);
-    this.feeder = new WorkerThread("feeder of " + plan.name(), this::feed);
+    this.feeder = new StepThread("feeder of " + plan.name(), this::feed);
   }
 
-  static Replica open(RolePlan plan) {
+  static BenchReplica open(RolePlan plan) {
     LinkConfig config = LinkSettings.read(plan.settings(), Side.SENDING);
     if (plan.faultMode() == FaultMode.CRASHED) {
       return new CrashedReplica(

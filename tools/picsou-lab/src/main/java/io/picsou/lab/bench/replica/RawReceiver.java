@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 
 /** Discards the raw stream, and counts how many entries its bytes could have carried. */
-final class RawReceiver implements Replica {
+final class RawReceiver implements BenchReplica {
   /** The number of messages that may be in flight. */
   private static final int WINDOW_MESSAGES = 32;
 
@@ -29,7 +29,7 @@ final class RawReceiver implements Replica {
             () -> service, address, "the raw stream", ConnectionOptions.defaults(), null, null);
   }
 
-  static Replica open(RolePlan plan) {
+  static BenchReplica open(RolePlan plan) {
     return new RawReceiver(
         plan.settings().get(RawStream.ADDRESS),
         Integer.parseInt(plan.settings().get(RawStream.ENTRY_BYTES)));

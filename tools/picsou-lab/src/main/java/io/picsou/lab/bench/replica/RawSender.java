@@ -11,13 +11,13 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /** Writes to the raw stream as fast as flow control allows. */
-final class RawSender implements Replica {
+final class RawSender implements BenchReplica {
   private static final long STEP_MILLIS = 50;
 
   private final ManagedChannel channel;
   private final Semaphore ready = new Semaphore(0);
   private final byte[] message = new byte[RawStream.MESSAGE_BYTES];
-  private final WorkerThread worker = new WorkerThread("raw sender", this::write);
+  private final StepThread worker = new StepThread("raw sender", this::write);
   private ClientCall<byte[], byte[]> call;
   private volatile boolean paused;
   private volatile Status ended;
@@ -26,7 +26,7 @@ final class RawSender implements Replica {
     channel = GrpcFactory.channel(address, ConnectionOptions.defaults(), null);
   }
 
-  static Replica open(RolePlan plan) {
+  static BenchReplica open(RolePlan plan) {
     return new RawSender(plan.settings().get(RawStream.ADDRESS));
   }
 

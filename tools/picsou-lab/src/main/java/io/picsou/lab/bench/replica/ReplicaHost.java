@@ -44,12 +44,12 @@ public final class ReplicaHost {
 
   private final Opener opener;
   private final List<RolePlan> roles = new ArrayList<>();
-  private final List<Replica> replicas = new ArrayList<>();
+  private final List<BenchReplica> replicas = new ArrayList<>();
   private final CompilerMeter compilers = new CompilerMeter(ProcessHandle.current().pid());
 
   /** Creates the replica for a role. */
   interface Opener {
-    Replica open(RolePlan role);
+    BenchReplica open(RolePlan role);
   }
 
   private ReplicaHost(Opener opener) {
@@ -105,7 +105,7 @@ public final class ReplicaHost {
   }
 
   private void close() {
-    replicas.forEach(Replica::close);
+    replicas.forEach(BenchReplica::close);
   }
 
   private Object open(String plan) throws IOException {
@@ -122,15 +122,15 @@ public final class ReplicaHost {
     }
     String[] words = command.split(" ");
     return switch (words[0]) {
-      case "connected" -> replicas.stream().allMatch(Replica::isConnected);
+      case "connected" -> replicas.stream().allMatch(BenchReplica::isConnected);
       case "sample" -> sample();
-      case "report" -> replicas.stream().map(Replica::report).toList();
+      case "report" -> replicas.stream().map(BenchReplica::report).toList();
       case "start" -> {
         replicas.forEach(replica -> replica.start(Long.parseLong(words[1])));
         yield Done.OK;
       }
       case "pause" -> {
-        replicas.forEach(Replica::pause);
+        replicas.forEach(BenchReplica::pause);
         yield Done.OK;
       }
       case "finish" -> {
@@ -152,7 +152,7 @@ public final class ReplicaHost {
   }
 
   private HostSample sample() {
-    List<ReplicaSample> samples = replicas.stream().map(Replica::sample).toList();
+    List<ReplicaSample> samples = replicas.stream().map(BenchReplica::sample).toList();
     long now = System.nanoTime();
     return new HostSample(
         now, ProcessMeter.cpuNanos(), compilers.nanos(now), ProcessMeter.peakBytes(), samples);

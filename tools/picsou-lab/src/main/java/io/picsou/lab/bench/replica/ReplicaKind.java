@@ -1,7 +1,7 @@
 package io.picsou.lab.bench.replica;
 
 /**
- * The implementations of {@link Replica}. A new system under test adds its sender and receiver
+ * The implementations of {@link BenchReplica}. A new system under test adds its sender and receiver
  * here.
  */
 public enum ReplicaKind {
@@ -31,11 +31,11 @@ public enum ReplicaKind {
     return receiving;
   }
 
-  Replica open(RolePlan plan) {
+  BenchReplica open(RolePlan plan) {
     return opener.open(plan);
   }
 
   private interface Opener {
-    Replica open(RolePlan plan);
+    BenchReplica open(RolePlan plan);
   }
 }

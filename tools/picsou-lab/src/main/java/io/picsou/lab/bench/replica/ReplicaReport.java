@@ -8,7 +8,7 @@ package io.picsou.lab.bench.replica;
  * @param digest the {@link io.picsou.core.entry.EntryDigest} of the entries, in the order of
  *     delivery
  * @param which the sequences as {@link SequenceRuns#bounds}, or null if gaps are not allowed
- * @param timeline the steps of its {@link Timeline}, or null if latency is not measured
+ * @param timeline the steps of its {@link DeliveryTimes}, or null if latency is not measured
  */
 // The arrays keep the JSON compact, and reports are never compared with equals().
 @SuppressWarnings("ArrayRecordComponent")

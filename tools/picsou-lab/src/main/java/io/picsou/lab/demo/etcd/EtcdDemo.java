@@ -93,7 +93,7 @@ public final class EtcdDemo {
   }
 
   private Void play() throws IOException, InterruptedException {
-    Scenario scenario = new Scenario(sandbox, shell, out::println);
+    DemoScenario scenario = new DemoScenario(sandbox, shell, out::println);
     scenario.startPair();
     if (options.stay()) {
       scenario.printNextSteps();
@@ -110,8 +110,8 @@ public final class EtcdDemo {
   private void stop(Thread thread) throws InterruptedException {
     thread.interrupt();
     shell.close();
-    sandbox.sites().forEach(Site::kill);
+    sandbox.sites().forEach(DemoSite::kill);
     thread.join(STOP_MILLIS);
-    sandbox.sites().forEach(Site::kill);
+    sandbox.sites().forEach(DemoSite::kill);
   }
 }

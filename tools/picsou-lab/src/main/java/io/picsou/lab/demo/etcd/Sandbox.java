@@ -37,8 +37,8 @@ final class Sandbox {
       """;
 
   final Path directory;
-  final Site a;
-  final Site b;
+  final DemoSite a;
+  final DemoSite b;
   private final Installation installation;
   private final Path pluginPath;
 
@@ -56,11 +56,11 @@ final class Sandbox {
     options.add("-Djava.io.tmpdir=" + scratch);
     Jvm jvm =
         new Jvm(installation.kafkaLibs().resolve("*") + File.pathSeparator + scratch, options);
-    a = new Site("a", directory, installation.etcd(), jvm, pluginPath);
-    b = new Site("b", directory, installation.etcd(), jvm, pluginPath);
+    a = new DemoSite("a", directory, installation.etcd(), jvm, pluginPath);
+    b = new DemoSite("b", directory, installation.etcd(), jvm, pluginPath);
   }
 
-  List<Site> sites() {
+  List<DemoSite> sites() {
     return List.of(a, b);
   }
 
@@ -76,13 +76,13 @@ final class Sandbox {
       ConnectWorkers.unpack(archive, pluginPath);
     }
     List<String> pairFile = new ArrayList<>(List.of("etcd.include.prefixes=" + PREFIX));
-    for (Site site : sites()) {
+    for (DemoSite site : sites()) {
       site.format();
       pairFile.addAll(site.pairFileLines());
     }
     Files.write(directory.resolve("pair.properties"), pairFile);
     writeEnvironment();
-    Site.start(sites());
+    DemoSite.start(sites());
   }
 
   private void writeEnvironment() throws IOException {
@@ -92,14 +92,14 @@ final class Sandbox {
     List<String> lines = new ArrayList<>();
     lines.add("DEMO=" + Shell.quote(directory));
     lines.add("DEMO_PID=" + ProcessHandle.current().pid());
-    for (Site site : sites()) {
+    for (DemoSite site : sites()) {
       String name = site.name.toUpperCase(Locale.ROOT);
       lines.add(name + "=" + site.endpoints());
       lines.add("KAFKA_" + name + "=" + site.broker.bootstrap());
       lines.add("CONNECT_" + name + "=" + site.workers.urls().get(0));
     }
     // Free ports for links that the user registers with curl.
-    lines.add("RECEIVERS=" + Site.receiverPorts());
+    lines.add("RECEIVERS=" + DemoSite.receiverPorts());
     lines.add("FILE_RECEIVER=127.0.0.1:" + LocalPorts.next());
     try (InputStream rest = Sandbox.class.getResourceAsStream("env.sh")) {
       lines.add(new String(rest.readAllBytes(), UTF_8));
@@ -113,7 +113,7 @@ final class Sandbox {
    */
   void serve() throws IOException, InterruptedException {
     while (true) {
-      for (Site site : sites()) {
+      for (DemoSite site : sites()) {
         Path kill = site.directory.resolve("kill.request");
         if (Files.exists(kill)) {
           site.kill();
@@ -121,7 +121,7 @@ final class Sandbox {
         }
         Path start = site.directory.resolve("start.request");
         if (Files.exists(start)) {
-          Site.start(List.of(site));
+          DemoSite.start(List.of(site));
           Files.delete(start);
         }
       }

@@ -25,13 +25,13 @@ class RawStreamIT {
     int port = LocalPorts.next();
     Map<String, String> settings =
         Map.of(RawStream.ADDRESS, "127.0.0.1:" + port, RawStream.ENTRY_BYTES, "100");
-    try (Replica sender = RawSender.open(role(ReplicaKind.RAW_SENDER, settings))) {
+    try (BenchReplica sender = RawSender.open(role(ReplicaKind.RAW_SENDER, settings))) {
       try (ServerSocket notTheReceiver = new ServerSocket(port, 1, getLoopbackAddress())) {
         notTheReceiver.setSoTimeout((int) TIMEOUT.toMillis());
         sender.start(System.nanoTime());
         notTheReceiver.accept().close(); // The sender's first attempt has now failed.
       }
-      try (Replica receiver = RawReceiver.open(role(ReplicaKind.RAW_RECEIVER, settings))) {
+      try (BenchReplica receiver = RawReceiver.open(role(ReplicaKind.RAW_RECEIVER, settings))) {
         await()
             .atMost(TIMEOUT)
             .untilAsserted(() -> {

@@ -1,0 +1,29 @@
+package io.picsou.common.connect;
+
+import java.util.HashMap;
+import java.util.Map;
+
+/** Where a task runs: Connect may move it to any worker, but {@code picsou run} never does. */
+public final class TaskHost {
+  /** The remedy for a task that runs on a worker without its file. */
+  public static final String RULE =
+      "Connect may run the task on any worker, so put the file on storage that all workers share,"
+          + " or run a standalone worker beside it. See docs/quick-start.md#where-the-files-must-be.";
+
+  /** It has none of Picsou's prefixes, because it is not a user setting. */
+  private static final String EMBEDDED = "task.embedded";
+
+  private TaskHost() {}
+
+  /** Returns the settings for a task that runs without Connect. */
+  public static Map<String, String> embedded(Map<String, String> settings) {
+    Map<String, String> own = new HashMap<>(settings);
+    own.put(EMBEDDED, "true");
+    return own;
+  }
+
+  /** Returns whether these are the settings of a task that runs without Connect. */
+  public static boolean isEmbedded(Map<String, String> settings) {
+    return settings.containsKey(EMBEDDED);
+  }
+}
