@@ -7,6 +7,7 @@ import io.picsou.common.local.LocalPorts;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.it.fixtures.ConnectProcess;
+import io.picsou.it.fixtures.Converters;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
 import io.picsou.testcontainers.ConnectRest;
@@ -178,7 +179,7 @@ class LinkSnapshotIT {
   }
 
   private void put(String connector, Map<String, String> settings) {
-    worker.put(connector, settings);
+    worker.put(connector, Converters.named(settings));
     connectors.add(connector);
   }
 

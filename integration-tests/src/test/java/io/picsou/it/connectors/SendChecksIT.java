@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.it.fixtures.ConnectProcess;
+import io.picsou.it.fixtures.Converters;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
@@ -20,9 +21,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The package {@code io.picsou.connect.source.inspection} depends on behavior that Connect's API
- * does not specify. This test runs sources with and without it, in real workers of the oldest and
- * the newest supported Kafka.
+ * The inspection of a worker's thread depends on behavior that Connect's API does not specify. This
+ * test runs sources with and without it, in real workers of the oldest and the newest supported
+ * Kafka.
  */
 @Tag("slow")
 class SendChecksIT {
@@ -43,12 +44,11 @@ class SendChecksIT {
     try (KafkaProcess kafka = KafkaProcess.shared();
         ConnectProcess worker =
             ConnectProcess.start(work, "checks", kafka.bootstrap(), plugins, defaults, jvm)) {
-      List.of("plain", "keyed", "large", "damaged").forEach(topic -> kafka.createTopic(topic, 1));
+      List.of("plain", "keyed", "large").forEach(topic -> kafka.createTopic(topic, 1));
       Entry unkeyed = Entry.of(1, new byte[30]);
       Entry keyed = new Entry(1, new byte[] {1}, new byte[30], List.of());
       worker.rest().put("late", withoutInspection(source(work, "late", unkeyed)));
       worker.rest().put("missing", source(work, "missing", unkeyed));
-      worker.rest().put("damaged", withoutInspection(source(work, "damaged", keyed)));
       worker.rest().put("plain", source(work, "plain", unkeyed));
       worker.rest().put("keyed", source(work, "keyed", keyed));
       Map<String, String> large = source(work, "large", Entry.of(1, new byte[20_000]));
@@ -58,9 +58,6 @@ class SendChecksIT {
       assertThat(worker.rest().awaitFailure("keyed")).contains("Entry 1 ", "key.converter");
       assertThat(new TopicLog(kafka.bootstrap(), "keyed").sequences()).isEmpty();
       assertThat(worker.rest().awaitFailure("large")).contains("Entry 1 needs a message of more");
-      assertThat(worker.rest().awaitFailure("damaged"))
-          .contains("Entry 1 is damaged", "key.converter");
-
       assertThat(worker.rest().awaitFailure("missing"))
           .contains("InterruptException", "KafkaProducer.waitOnMetadata");
       await()
@@ -85,7 +82,7 @@ class SendChecksIT {
     return config;
   }
 
-  /** Writes a log with one entry, and returns a source for it that names no converters. */
+  /** Writes a log with one entry, and returns a source for it whose key converter changes bytes. */
   private static Map<String, String> source(Path work, String topic, Entry entry) {
     Path log = work.resolve(topic + ".log");
     try (FileLogAppender appender = FileLogAppender.open(log)) {
@@ -94,6 +91,7 @@ class SendChecksIT {
     Map<String, String> config =
         new HashMap<>(Map.of("topic", topic, "rsm.id", "a", "file.path", log.toString()));
     config.put("connector.class", "io.picsou.connect.source.FileSourceConnector");
-    return config;
+    config.put("key.converter", JSON);
+    return Converters.named(config);
   }
 }

@@ -10,6 +10,7 @@ import io.picsou.common.local.LocalPorts;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.it.fixtures.ConnectProcess;
+import io.picsou.it.fixtures.Converters;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
@@ -233,6 +234,6 @@ class StatusIT {
     Map<String, String> settings = new HashMap<>(topic);
     settings.putAll(more);
     settings.put("connector.class", kind);
-    return settings;
+    return Converters.named(settings);
   }
 }

@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.it.fixtures.ConnectProcess;
+import io.picsou.it.fixtures.Converters;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
 import io.picsou.rsm.file.FileLogAppender;
@@ -28,7 +29,7 @@ class WorkerDefaultsIT {
   private static final String BYTES = "org.apache.kafka.connect.converters.ByteArrayConverter";
 
   @Test
-  void aWrongConverterFailsTheTaskAndTheDocumentedFixWorks() {
+  void unnamedConvertersAreRefusedAndTheDocumentedFixesWork() {
     Path log = WORK.resolve("a.log");
     write(log);
     Path plugins = WORK.resolve("plugins");
@@ -43,10 +44,9 @@ class WorkerDefaultsIT {
       TopicLog topic = new TopicLog(kafka.bootstrap(), "log");
 
       worker.rest().put("lost", source(log, Map.of("value.converter", BYTES, "topic", "missing")));
-      worker.rest().put("source", source(log, Map.of()));
-      assertThat(worker.rest().awaitFailure("source"))
-          .contains("Entry 1 ", "value.converter", "ByteArrayConverter");
-      assertThat(topic.sequences()).isEmpty();
+      Map<String, String> unnamed = source(log, Map.of());
+      unnamed.keySet().removeAll(List.of("key.converter", "value.converter"));
+      assertThat(worker.rest().refusal("source", unnamed)).contains("value.converter", BYTES);
 
       worker.rest().put("source", source(log, Map.of("value.converter", BYTES)));
       await()
@@ -66,7 +66,7 @@ class WorkerDefaultsIT {
 
   /**
    * Follows the steps in docs/troubleshooting.md for replacing a damaged topic. At first the sink
-   * has the worker's converter, which sends every record to the dead letter queue.
+   * has a transformation that sends every record to the dead letter queue.
    */
   private static void assertTheLogCanBeWrittenToANewTopic(
       KafkaProcess kafka, ConnectRest rest, Path log) {
@@ -77,14 +77,24 @@ class WorkerDefaultsIT {
     Map<String, String> tolerant =
         sink(
             Map.of(
-                "topics", "log2",
-                "errors.tolerance", "all",
-                "errors.deadletterqueue.topic.name", "dead-letters",
-                "errors.deadletterqueue.topic.replication.factor", "1"));
+                "topics",
+                "log2",
+                "transforms",
+                "field",
+                "transforms.field.type",
+                "org.apache.kafka.connect.transforms.ExtractField$Value",
+                "transforms.field.field",
+                "absent",
+                "errors.tolerance",
+                "all",
+                "errors.deadletterqueue.topic.name",
+                "dead-letters",
+                "errors.deadletterqueue.topic.replication.factor",
+                "1"));
     rest.put("sink", tolerant);
     assertThat(rest.awaitFailure("sink"))
-        .contains("has dropped the records of log2-0 from offset 0", "value.converter");
-    tolerant.put("value.converter", BYTES);
+        .contains("has dropped the records of log2-0 from offset 0");
+    tolerant.keySet().removeIf(key -> key.startsWith("transforms"));
     rest.put("sink", tolerant);
     await()
         .atMost(Duration.ofSeconds(180))
@@ -106,14 +116,14 @@ class WorkerDefaultsIT {
         new HashMap<>(Map.of("topic", "log", "rsm.id", "a", "file.path", log.toString()));
     config.put("connector.class", "io.picsou.connect.source.FileSourceConnector");
     config.putAll(extra);
-    return config;
+    return Converters.named(config);
   }
 
   private static Map<String, String> sink(Map<String, String> extra) {
     Map<String, String> config = new HashMap<>(extra);
     config.put("connector.class", "io.picsou.connect.sink.FileSinkConnector");
     config.put("file.path", WORK.resolve("b.log").toString());
-    return config;
+    return Converters.named(config);
   }
 
   private static void write(Path log) {

@@ -11,6 +11,7 @@ import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.client.TestCertificate;
 import io.picsou.it.fixtures.ConnectProcess;
+import io.picsou.it.fixtures.Converters;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
@@ -146,7 +147,7 @@ class ForeignLibrariesIT {
   }
 
   private void register(String name, Map<String, String> settings) {
-    rest.put(name, settings);
+    rest.put(name, Converters.named(settings));
     connectors.add(name);
   }
 

@@ -1,6 +1,7 @@
 package io.picsou.it.isolation;
 
 import io.grpc.Server;
+import io.picsou.common.tls.StoreSettings;
 import io.picsou.transport.ConnectionOptions;
 import io.picsou.transport.TlsFiles;
 import io.picsou.transport.grpc.GrpcFactory;
@@ -12,7 +13,8 @@ import java.util.concurrent.Callable;
 public record TlsCall(Path certificate, Path key, String address) implements Callable<String> {
   @Override
   public String call() {
-    TlsContexts tls = new TlsContexts(new TlsFiles(certificate, key, certificate));
+    TlsContexts tls =
+        new TlsContexts(new TlsFiles(certificate, key, certificate, StoreSettings.NONE));
     ConnectionOptions options = ConnectionOptions.defaults();
     Server server =
         GrpcFactory.serve(PlainGrpcCall.service(), address, "test", options, tls.server(), null);

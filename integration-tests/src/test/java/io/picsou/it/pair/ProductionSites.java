@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 
 import com.google.common.io.Closer;
 import io.picsou.common.local.LocalPorts;
-import io.picsou.common.settings.PemFile;
+import io.picsou.common.tls.PemFile;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.it.fixtures.KafkaJvm;

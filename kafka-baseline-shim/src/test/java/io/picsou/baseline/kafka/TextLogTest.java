@@ -10,7 +10,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileTime;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +36,7 @@ class TextLogTest {
     settings.put("file.format", "lines");
     settings.put("file.path", log.toString());
     settings.put("file.rotated.pattern", log + "*");
-    settings.put("file.rotated.names", "{file}.{down:1}");
+
     settings.put("offsets.file", offsets.toString());
   }
 
@@ -63,7 +62,6 @@ class TextLogTest {
   @Test
   void aLogWithoutRotationNeedsNoOffsetsFile() throws Exception {
     settings.remove("file.rotated.pattern");
-    settings.remove("file.rotated.names");
 
     assertThat(publish(1, true)).containsExactly("3c");
     assertThat(drained).isTrue();
@@ -86,7 +84,6 @@ class TextLogTest {
 
   private Path rotate(int day, String nextLines) throws IOException {
     Path rotated = Files.move(log, Path.of(log + ".2020-01-0" + day));
-    Files.setLastModifiedTime(rotated, FileTime.fromMillis(day * 1000L));
     Files.writeString(log, nextLines);
     return rotated;
   }

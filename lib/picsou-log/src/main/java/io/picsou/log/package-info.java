@@ -1,5 +1,6 @@
 /**
  * Code that the readers and appliers share: {@code ServerSettings} defines their timeouts and
- * retries, and {@code Backoff} applies them. It is not public API, and may change in any release.
+ * retries, and the common {@code Backoff} applies them. It is not public API, and may change in any
+ * release.
  */
 package io.picsou.log;

@@ -33,7 +33,7 @@ final class OffsetsFile implements AutoCloseable {
 
   /**
    * A source partition with this field holds an earlier offset of the log, from which a replay can
-   * start after a restart. Older releases carry such partitions along without reading them.
+   * start after a restart.
    */
   private static final String EARLIER = "earlier";
 

@@ -2,6 +2,7 @@ package io.picsou.runner;
 
 import io.picsou.common.connect.OwnClass;
 import io.picsou.common.connect.RsmReplicas;
+import io.picsou.common.connect.TaskHost;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -24,7 +25,6 @@ import org.slf4j.LoggerFactory;
 final class PluginLoader {
   private static final Logger LOG = LoggerFactory.getLogger(PluginLoader.class);
   private static final String REPLICA_ID = "picsou.replica.id";
-  private static final String ROTATED_PATTERN = "file.rotated.pattern";
 
   /**
    * Settings of the Connect framework that are accepted in every file. The pipeline needs no
@@ -143,7 +143,8 @@ final class PluginLoader {
     ConnectorFile file = plugin.file();
     List<String> errors = new ArrayList<>();
     try {
-      for (ConfigValue value : plugin.connector().validate(file.settings()).configValues()) {
+      for (ConfigValue value :
+          plugin.connector().validate(TaskHost.embedded(file.settings())).configValues()) {
         if (value.name().equals(RsmReplicas.SETTING)
             && value.value() instanceof Integer replicas
             && replicas > 1) {
@@ -151,12 +152,8 @@ final class PluginLoader {
               file, value.name(), "needs Connect workers; write one file for each replica instead");
         }
         for (String message : value.errorMessages()) {
-          if (value.name().equals(ROTATED_PATTERN) && acceptsAtStart(plugin)) {
-            LOG.warn("{}: {}: {}", file.origin(), value.name(), message);
-          } else {
-            problem(file, value.name(), message);
-            errors.add(value.name() + ' ' + message);
-          }
+          problem(file, value.name(), message);
+          errors.add(value.name() + ' ' + message);
         }
       }
     } catch (ConfigException e) {
@@ -169,20 +166,6 @@ final class PluginLoader {
     }
     if (plugin.isSink() && plugin.topics().isEmpty()) {
       problem(file, ConnectorFile.TOPICS, "is missing; name the topics to read");
-    }
-  }
-
-  /**
-   * Validation refuses a pattern that cannot match, but a connector with such a pattern works until
-   * the first rotation. As on a worker, it must therefore still start after an upgrade.
-   */
-  private static boolean acceptsAtStart(Checked plugin) {
-    try {
-      plugin.connector().start(plugin.file().settings());
-      plugin.connector().stop();
-      return true;
-    } catch (ConfigException e) {
-      return false;
     }
   }
 
@@ -210,7 +193,7 @@ final class PluginLoader {
     ConnectorFile file = checked.file();
     Connector connector = checked.connector();
     connector.initialize(new PluginContext(file.name(), offsets));
-    connector.start(file.settings());
+    connector.start(TaskHost.embedded(file.settings()));
     List<Map<String, String>> tasks = connector.taskConfigs(1);
     if (tasks.size() != 1) {
       throw new InvalidConfigurationException(

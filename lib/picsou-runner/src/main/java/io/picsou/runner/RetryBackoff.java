@@ -1,5 +1,6 @@
 package io.picsou.runner;
 
+import io.picsou.common.Backoff;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Objects;
@@ -14,26 +15,20 @@ import org.slf4j.LoggerFactory;
  * success for {@link #LIMIT}. Not thread-safe.
  */
 final class RetryBackoff {
-  static final Duration FIRST_PAUSE = Duration.ofMillis(100);
-  static final Duration LONGEST_PAUSE = Duration.ofSeconds(5);
-
   /** How long a task may go without a success. */
   static final Duration LIMIT = Duration.ofMinutes(5);
 
   private static final Logger log = LoggerFactory.getLogger(RetryBackoff.class);
 
   private final String connector;
-  private Duration pause = FIRST_PAUSE;
-  private long failingSince;
-  private boolean failing;
+  private final Backoff backoff = new Backoff(Duration.ofMillis(100), Duration.ofSeconds(5), LIMIT);
 
   RetryBackoff(String connector) {
     this.connector = connector;
   }
 
   void succeeded() {
-    failing = false;
-    pause = FIRST_PAUSE;
+    backoff.succeeded();
   }
 
   /**
@@ -43,18 +38,12 @@ final class RetryBackoff {
    * @throws ConnectException if the task must not retry any more
    */
   Duration failed(RetriableException failure, long nowNanos) {
-    if (!failing) {
-      failing = true;
-      failingSince = nowNanos;
-    }
-    if (nowNanos - failingSince > LIMIT.toNanos()) {
+    Duration pause = Duration.ofNanos(backoff.failed(nowNanos));
+    if (backoff.exhausted(nowNanos)) {
       throw new ConnectException("no success for " + LIMIT.toSeconds() + " s", failure);
     }
     log.warn("{}: {}; trying again in {} ms", connector, describe(failure), pause.toMillis());
-    Duration next = pause;
-    Duration doubled = pause.multipliedBy(2);
-    pause = doubled.compareTo(LONGEST_PAUSE) < 0 ? doubled : LONGEST_PAUSE;
-    return next;
+    return pause;
   }
 
   /** Returns the message of a failure, followed by the causes that it does not mention. */

@@ -52,27 +52,6 @@ public record ConnectionOptions(
         "the message limit must be at least " + MIN_MESSAGE_BYTES + " bytes");
   }
 
-  /** Creates options with compression and without a bandwidth limit. */
-  public ConnectionOptions(
-      Duration connectTimeout,
-      Duration keepAlive,
-      Duration keepAliveTimeout,
-      Duration reconnectMin,
-      Duration reconnectMax,
-      int flowWindowBytes,
-      int maxMessageBytes) {
-    this(
-        connectTimeout,
-        keepAlive,
-        keepAliveTimeout,
-        reconnectMin,
-        reconnectMax,
-        flowWindowBytes,
-        maxMessageBytes,
-        true,
-        0);
-  }
-
   /** Returns a copy that offers compression, or does not. */
   public ConnectionOptions withCompression(boolean other) {
     return new ConnectionOptions(
@@ -113,6 +92,8 @@ public record ConnectionOptions(
         Duration.ofMillis(100),
         Duration.ofSeconds(5),
         2 << 20,
-        MIN_MESSAGE_BYTES);
+        MIN_MESSAGE_BYTES,
+        /* compression= */ true,
+        0);
   }
 }

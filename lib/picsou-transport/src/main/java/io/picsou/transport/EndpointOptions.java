@@ -40,31 +40,6 @@ public record EndpointOptions(
     localPlaces = List.copyOf(localPlaces);
   }
 
-  /** Creates options for a link whose receivers reach each other as the senders reach them. */
-  public EndpointOptions(
-      LinkOptions link,
-      Strategy strategy,
-      BatchOptions batching,
-      ConnectionOptions connection,
-      String listen,
-      TlsFiles tls,
-      List<SigningCluster> signers,
-      List<HostPorts> places) {
-    this(link, strategy, batching, connection, listen, tls, signers, places, List.of());
-  }
-
-  /** Creates options for a link whose receivers all have fixed addresses. */
-  public EndpointOptions(
-      LinkOptions link,
-      Strategy strategy,
-      BatchOptions batching,
-      ConnectionOptions connection,
-      String listen,
-      TlsFiles tls,
-      List<SigningCluster> signers) {
-    this(link, strategy, batching, connection, listen, tls, signers, List.of());
-  }
-
   /** Returns the defaults. */
   public static EndpointOptions defaults() {
     return new EndpointOptions(
@@ -74,6 +49,8 @@ public record EndpointOptions(
         ConnectionOptions.defaults(),
         "",
         null,
+        List.of(),
+        List.of(),
         List.of());
   }
 

@@ -14,9 +14,4 @@ import java.nio.file.Path;
  * @param stores a key store instead of the first two files, or a trust store instead of the third.
  *     The files that a store replaces are null. Only {@code LinkConfig} sets stores
  */
-public record TlsFiles(Path certificate, Path key, Path authorities, StoreSettings stores) {
-  /** Creates the settings for three PEM files. */
-  public TlsFiles(Path certificate, Path key, Path authorities) {
-    this(certificate, key, authorities, StoreSettings.NONE);
-  }
-}
+public record TlsFiles(Path certificate, Path key, Path authorities, StoreSettings stores) {}

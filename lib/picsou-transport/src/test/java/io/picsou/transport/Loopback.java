@@ -52,7 +52,9 @@ public final class Loopback {
         Duration.ofMillis(20),
         Duration.ofMillis(200),
         1 << 20,
-        ConnectionOptions.MIN_MESSAGE_BYTES);
+        ConnectionOptions.MIN_MESSAGE_BYTES,
+        /* compression= */ true,
+        0);
   }
 
   /** Waits up to {@link #WAIT}. Awaitility's default is too short for a busy machine. */

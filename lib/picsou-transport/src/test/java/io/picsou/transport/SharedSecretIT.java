@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.pkitesting.CertificateBuilder;
 import io.picsou.common.settings.HostPorts;
+import io.picsou.common.tls.StoreSettings;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;
@@ -83,7 +84,9 @@ class SharedSecretIT {
     }
     String secret = TestCertificates.secret(named);
     Path file = Files.writeString(directory.resolve("link.pem"), secret);
-    assertReplicates(Loopback.options().withTls(new TlsFiles(file, file, file)), with(secret));
+    assertReplicates(
+        Loopback.options().withTls(new TlsFiles(file, file, file, StoreSettings.NONE)),
+        with(secret));
   }
 
   @Test
@@ -99,7 +102,8 @@ class SharedSecretIT {
             directory.resolve("public.pem"),
             secret.substring(secret.indexOf("-----BEGIN CERTIFICATE")));
     Path own = Files.writeString(directory.resolve("own.pem"), TestCertificates.secret());
-    assertStaysOut(Loopback.options().withTls(new TlsFiles(own, own, trusted)), secret);
+    assertStaysOut(
+        Loopback.options().withTls(new TlsFiles(own, own, trusted, StoreSettings.NONE)), secret);
   }
 
   @Test

@@ -37,7 +37,9 @@ class SlowConnectionIT {
                   Duration.ofMillis(20),
                   Duration.ofMillis(200),
                   1 << 20,
-                  ConnectionOptions.MIN_MESSAGE_BYTES));
+                  ConnectionOptions.MIN_MESSAGE_BYTES,
+                  /* compression= */ true,
+                  0));
 
   @Test
   void aLargeEntryIsReportedAsArrivingAndOnlyADeadConnectionIsClosed() throws Exception {

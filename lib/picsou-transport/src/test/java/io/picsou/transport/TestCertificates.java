@@ -3,7 +3,8 @@ package io.picsou.transport;
 import io.netty.pkitesting.CertificateBuilder;
 import io.netty.pkitesting.CertificateBuilder.Algorithm;
 import io.netty.pkitesting.X509Bundle;
-import io.picsou.common.settings.PemFile;
+import io.picsou.common.tls.PemFile;
+import io.picsou.common.tls.StoreSettings;
 import io.picsou.transport.handshake.PeerCertificate;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -86,7 +87,8 @@ public final class TestCertificates {
     return new TlsFiles(
         write(number + "-cert.pem", bundle.getCertificatePathPEM()),
         write(number + "-key.pem", bundle.getPrivateKeyPEM()),
-        authorities);
+        authorities,
+        StoreSettings.NONE);
   }
 
   /**

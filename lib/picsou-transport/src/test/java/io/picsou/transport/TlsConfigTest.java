@@ -3,6 +3,7 @@ package io.picsou.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.common.tls.StoreSettings;
 import io.picsou.core.protocol.Side;
 import io.picsou.transport.endpoint.LinkConfig;
 import java.nio.file.Files;
@@ -67,7 +68,8 @@ class TlsConfigTest {
   @Test
   void requiresAllFilesOrNone() throws Exception {
     TlsFiles files = certificates.of("cluster a", 1);
-    TlsFiles without = new TlsFiles(files.certificate(), Path.of(""), files.authorities());
+    TlsFiles without =
+        new TlsFiles(files.certificate(), Path.of(""), files.authorities(), StoreSettings.NONE);
     assertWrong(without, "picsou.tls.key", "set all of [picsou.tls.cert, ");
   }
 
@@ -76,7 +78,9 @@ class TlsConfigTest {
     TlsFiles files = certificates.of("cluster a", 1);
     Path none = directory.resolve("none.pem");
     assertWrong(
-        new TlsFiles(files.certificate(), files.key(), none), "picsou.tls.ca", "no readable file");
+        new TlsFiles(files.certificate(), files.key(), none, StoreSettings.NONE),
+        "picsou.tls.ca",
+        "no readable file");
   }
 
   @Test
@@ -84,9 +88,11 @@ class TlsConfigTest {
     TlsFiles files = certificates.of("cluster a", 1);
     Path text = Files.writeString(directory.resolve("text"), "no certificate");
     assertWrong(
-        new TlsFiles(text, files.key(), files.authorities()), "picsou.tls.cert", "CERTIFICATE");
+        new TlsFiles(text, files.key(), files.authorities(), StoreSettings.NONE),
+        "picsou.tls.cert",
+        "CERTIFICATE");
     assertWrong(
-        new TlsFiles(files.certificate(), text, files.authorities()),
+        new TlsFiles(files.certificate(), text, files.authorities(), StoreSettings.NONE),
         "picsou.tls.key",
         "no private key, but no PEM text");
   }
@@ -96,7 +102,7 @@ class TlsConfigTest {
     TlsFiles files = certificates.of("cluster a", 1);
     Path other = certificates.of("cluster a", 1).key();
     assertWrong(
-        new TlsFiles(files.certificate(), other, files.authorities()),
+        new TlsFiles(files.certificate(), other, files.authorities(), StoreSettings.NONE),
         "picsou.tls.key",
         "is not the key of");
   }

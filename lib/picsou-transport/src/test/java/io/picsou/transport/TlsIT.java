@@ -97,7 +97,8 @@ class TlsIT {
   void rejectsASenderOfAnotherAuthority() throws Exception {
     TlsFiles foreign = new TestCertificates(directory, "another").of("s", 1);
     TlsFiles known = certificates.of("s", 1);
-    TlsFiles mixed = new TlsFiles(foreign.certificate(), foreign.key(), known.authorities());
+    TlsFiles mixed =
+        new TlsFiles(foreign.certificate(), foreign.key(), known.authorities(), StoreSettings.NONE);
     assertRejected(with(mixed), "not reachable: .*(certificate|alert)");
   }
 
@@ -161,10 +162,10 @@ class TlsIT {
     Path trusted = certificates.of("s", 1).authorities();
     Files.write(trusted, Files.readAllBytes(foreign.authorities()), StandardOpenOption.APPEND);
 
-    assertConnects(new TlsFiles(foreign.certificate(), foreign.key(), trusted));
+    assertConnects(new TlsFiles(foreign.certificate(), foreign.key(), trusted, StoreSettings.NONE));
 
     TlsFiles renewed = added.of("r", 1);
-    TlsFiles own = new TlsFiles(renewed.certificate(), renewed.key(), trusted);
+    TlsFiles own = new TlsFiles(renewed.certificate(), renewed.key(), trusted, StoreSettings.NONE);
     receiver1.close();
     Loopback.awaitConnected(sender, 1);
     receiver1 = ReceiverEndpoint.open(link, 1, with(own), 0);

@@ -62,6 +62,7 @@ class PicsouSinkTaskTest {
   void acceptsAQuorumOfOneOnlyForDurableAcknowledgments() {
     Map<String, String> settings = new HashMap<>(SETTINGS);
     settings.put(PicsouSinkConnector.ACK_QUORUM, "one");
+    settings.putAll(Map.of("key.converter", "ByteArray", "value.converter", "ByteArray"));
     assertThat(PicsouSinkConnector.ackQuorum(PicsouSinkConnector.SETTINGS.parse(settings)))
         .isEqualTo(AckQuorum.ONE);
     assertThat(PicsouSinkConnector.SETTINGS.validate(settings).configValues())

@@ -28,6 +28,8 @@ class RsmSinkTaskTest {
     Map<String, String> settings = new HashMap<>();
     settings.put("topics", "log");
     settings.put("applier.class", type);
+    settings.putAll(Map.of("key.converter", "ByteArray", "value.converter", "ByteArray"));
+
     settings.put("applier.directory", directory.toString());
     return settings;
   }

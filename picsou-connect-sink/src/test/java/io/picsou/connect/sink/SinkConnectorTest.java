@@ -90,6 +90,7 @@ class SinkConnectorTest {
 
   private static Map<String, String> with(String kind, Map<String, String> extra) {
     Map<String, String> settings = new HashMap<>(GOOD.get(kind));
+    settings.putAll(Map.of("key.converter", "ByteArray", "value.converter", "ByteArray"));
     settings.putAll(extra);
     return settings;
   }

@@ -27,8 +27,7 @@ public final class EtcdSourceConnector extends AbstractSourceConnector {
 
   /**
    * The offset field that holds the sequence number minus the revision. It is present once a
-   * snapshot has changed that difference. Older releases reject such an offset, because they would
-   * resume at the wrong revision.
+   * snapshot has changed that difference.
    */
   static final String SHIFT = "shift";
 

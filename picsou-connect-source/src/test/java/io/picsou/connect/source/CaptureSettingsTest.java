@@ -44,6 +44,8 @@ class CaptureSettingsTest {
               "a/b/x/",
               "etcd.exclude.keys",
               "a/b/%FF",
+              "key.converter",
+              "JsonConverter",
               "value.converter",
               "org.apache.kafka.connect.json.JsonConverter"));
   private StoredOffsets offsets = new StoredOffsets();
@@ -287,5 +289,9 @@ class CaptureSettingsTest {
     settings.put(format, "bytes");
     settings.put(converter, "org.apache.kafka.connect.storage.StringConverter");
     assertThatThrownBy(this::run).hasMessageContainingAll(format, "Set " + converter);
+
+    settings.remove(converter);
+    assertThatThrownBy(this::run)
+        .hasMessageContainingAll("the worker's default", "Set " + converter);
   }
 }

@@ -36,6 +36,7 @@ class ChainSourcesTest {
   private static Map<String, String> with(String kind, Map<String, String> extra) {
     Map<String, String> settings = new HashMap<>(GOOD.get(kind));
     settings.putAll(Map.of("topic", "log", "rsm.id", "a"));
+    settings.putAll(Map.of("key.converter", "ByteArray", "value.converter", "ByteArray"));
     settings.putAll(extra);
     return settings;
   }

@@ -123,7 +123,9 @@ class LogSourceTaskTest {
             "file.path",
             "unused",
             "poll.max.records",
-            "6"));
+            "6",
+            "value.converter",
+            "ByteArray"));
     assertThat(task.poll()).hasSize(2);
 
     return task;

@@ -64,6 +64,8 @@ class RsmSourceTaskTest {
     settings.put("rsm.id", "a");
     settings.put("reader.class", Words.class.getName());
     settings.put("reader.word", "hello");
+    settings.putAll(Map.of("key.converter", "ByteArray", "value.converter", "ByteArray"));
+
     for (int i = 0; i < more.length; i += 2) {
       settings.put(more[i], more[i + 1]);
     }

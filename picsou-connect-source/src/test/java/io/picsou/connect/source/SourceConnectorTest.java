@@ -114,7 +114,7 @@ class SourceConnectorTest {
     SourceConnector connector = connector(kind);
     Map<String, String> form = new HashMap<>();
     connector.config().names().forEach(name -> form.put(name, unused));
-    form.putAll(GOOD.get(kind));
+    form.putAll(with(kind, Map.of()));
 
     assertThat(connector.validate(form).configValues())
         .flatExtracting(ConfigValue::errorMessages)
@@ -259,6 +259,7 @@ class SourceConnectorTest {
 
   private static Map<String, String> with(String kind, Map<String, String> extra) {
     Map<String, String> settings = new HashMap<>(GOOD.get(kind));
+    settings.putAll(Map.of("key.converter", "ByteArray", "value.converter", "ByteArray"));
     settings.putAll(extra);
     return settings;
   }

@@ -179,11 +179,11 @@ class RunCommandTest {
   }
 
   @Test
-  void aPatternThatCannotMatchStillStartsButAMalformedOneDoesNot() throws IOException {
+  void aPatternThatIsMalformedOrCannotMatchIsRefused() throws IOException {
     assertThat(copyRotatedLog("app.log.[")).isEqualTo(2);
     assertThat(err.toString()).contains("file.rotated.pattern");
-    assertThat(copyRotatedLog("app.log.%i")).isZero();
-    assertThat(directory.resolve("copy.log")).hasContent("new\n");
+    assertThat(copyRotatedLog("app.log.%i")).isEqualTo(2);
+    assertThat(err.toString()).contains("it is a glob");
   }
 
   private int copyRotatedLog(String pattern) throws IOException {

@@ -80,7 +80,7 @@ final class NodeFactory {
 
   /**
    * Simulates the handshakes of senders that do not vouch, because entries have commit proofs or
-   * because they pretend to run an old release.
+   * because they pretend so.
    */
   private void simulateHandshakes(ReceiverProtocol receiver) {
     if (scenario.setup().proofs()) {
@@ -90,7 +90,7 @@ final class NodeFactory {
     }
     for (Fault fault : scenario.faults()) {
       if (fault instanceof Fault.ByzantineSender byzantine
-          && byzantine.behavior() == SenderBehavior.OLD_RELEASE) {
+          && byzantine.behavior() == SenderBehavior.NO_VOUCHES) {
         receiver.greeted(byzantine.peer(), /* vouches= */ false);
       }
     }

@@ -2,12 +2,10 @@ package io.picsou.common.connect;
 
 import io.picsou.common.settings.Setting;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.Config;
 import org.apache.kafka.common.config.ConfigDef;
@@ -30,7 +28,13 @@ public final class ConnectorSettings {
 
   /** The keys at which rules report errors, and that every worker defines. */
   private static final Set<String> WORKER_KEYS =
-      Set.of("tasks.max", "topics", "topics.regex", "errors.tolerance", ConverterSettings.VALUE);
+      Set.of(
+          "tasks.max",
+          "topics",
+          "topics.regex",
+          "errors.tolerance",
+          ConverterSettings.KEY,
+          ConverterSettings.VALUE);
 
   private final List<SettingsGroup> groups;
   private final List<String> guarded;
@@ -91,26 +95,8 @@ public final class ConnectorSettings {
 
   /** Validates settings, and reports all errors that can be determined, each at its key. */
   public Config validate(Map<String, String> given) {
-    return findErrors(given, ConnectorSettings::isStandaloneWorkerStarting);
-  }
-
-  /**
-   * A standalone worker validates its connector files at every start, and exits at an error.
-   * Connect does not tell a connector why it is validated, but the main thread then waits in this
-   * method.
-   */
-  private static boolean isStandaloneWorkerStarting() {
-    return Thread.getAllStackTraces().values().stream()
-        .flatMap(Arrays::stream)
-        .anyMatch(frame ->
-            frame.getClassName().equals("org.apache.kafka.connect.cli.ConnectStandalone")
-                && frame.getMethodName().equals("processExtraArgs"));
-  }
-
-  /** While a worker is starting, the misspellings that {@link #parse} tolerates are no errors. */
-  Config findErrors(Map<String, String> given, BooleanSupplier starting) {
     Map<String, String> settings = withoutUnused(given);
-    if (RecordSettings.toleratesErrors(settings) && !starting.getAsBoolean()) {
+    if (RecordSettings.toleratesErrors(settings)) {
       settings.put(RecordSettings.TOLERANCE, "all");
     }
     Map<String, ConfigValue> values = new LinkedHashMap<>();
@@ -124,18 +110,19 @@ public final class ConnectorSettings {
     }
     for (SettingsGroup group : validationOnly) {
       if (invalid(group, values).isEmpty()) {
-        RuleErrors.find(group, settings, List.of()).entrySet().stream()
-            .filter(error -> !starting.getAsBoolean())
-            .forEach(error -> values.get(error.getKey()).addErrorMessage(error.getValue()));
+        RuleErrors.find(group, settings, List.of())
+            .forEach((key, message) -> values.get(key).addErrorMessage(message));
       }
+    }
+    if (RecordSettings.carriesEntries(definition)) {
+      ConverterSettings.findUnnamed(settings)
+          .forEach((key, message) -> value(values, settings, key).addErrorMessage(message));
     }
     settings.forEach((key, value) -> refuseUnresolvedSecret(values.get(key), value));
     Map<String, String> unknown = UnknownSettings.find(definition.names(), settings.keySet());
     unknown
         .keySet()
-        .removeIf(key ->
-            !UnknownSettings.hasPicsouPrefix(key)
-                && (!isGuardedTypo(key, settings) || starting.getAsBoolean()));
+        .removeIf(key -> !UnknownSettings.hasPicsouPrefix(key) && !isGuardedTypo(key, settings));
     // The worker only counts errors at defined keys, so these are reported at the most similar one.
     unknown.forEach((key, message) ->
         values.get(UnknownSettings.nearest(definition.names(), key)).addErrorMessage(message));

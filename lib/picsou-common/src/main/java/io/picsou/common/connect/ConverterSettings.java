@@ -1,8 +1,11 @@
 package io.picsou.common.connect;
 
 import io.picsou.common.connect.ConverterProbe.Result;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
 
@@ -29,9 +32,11 @@ public final class ConverterSettings {
 
   private ConverterSettings() {}
 
-  /** Whether the connector itself names a converter that leaves bytes as they are. */
+  /**
+   * Whether a converter is known to leave bytes as they are, or a transformation is responsible.
+   */
   public static boolean keepsBytes(AbstractConfig config, String key) {
-    return probe(config, key) == Result.KEEPS_BYTES;
+    return probe(config, key) == Result.KEEPS_BYTES || hasCustomTransformation(config);
   }
 
   private static Result probe(AbstractConfig config, String key) {
@@ -45,6 +50,18 @@ public final class ConverterSettings {
     return CHANGES_BYTES.matcher(converter).matches()
         ? Result.CHANGES_BYTES
         : ConverterProbe.of(config, key);
+  }
+
+  /**
+   * Returns an error for each converter that is left to the worker, whose default no task can see.
+   */
+  static Map<String, String> findUnnamed(Map<String, String> settings) {
+    String error =
+        "The worker's default converter could damage the entries. Set %s and %s to %s"
+            .formatted(KEY, VALUE, BYTE_ARRAY);
+    return Stream.of(KEY, VALUE)
+        .filter(key -> settings.getOrDefault(key, "").isBlank() && !TaskHost.isEmbedded(settings))
+        .collect(Collectors.toMap(key -> key, key -> error));
   }
 
   /**

@@ -3,7 +3,7 @@ package io.picsou.common.connect;
 import io.picsou.common.settings.Setting;
 import org.apache.kafka.common.config.ConfigDef;
 
-/** The setting that ties a source's offsets to one link. Plugins up to 1.4.0 ignore it. */
+/** The setting that ties a source's offsets to one link. */
 public final class OffsetLinkSetting {
   public static final String NAME = "offsets.link.id";
 

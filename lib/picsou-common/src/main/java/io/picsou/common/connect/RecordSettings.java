@@ -61,10 +61,7 @@ public final class RecordSettings {
         .importance(Importance.LOW)
         .documentedAs(
             "Whether a task may read the stack of its worker's thread, and interrupt that"
-                + " thread. It does so to reject a default converter that would damage"
-                + " records, and to fail when its producer is permanently blocked. If false,"
-                + " name the converters in the connector's configuration, and monitor the"
-                + " stall metric.");
+                + " thread. It does so to fail when its producer is permanently blocked. If false, monitor the stall metric.");
     Setting.inPlace(def, CHECK_ZSTD, ConfigDef.Type.BOOLEAN, false)
         .importance(Importance.LOW)
         .documentedAs(
@@ -116,6 +113,11 @@ public final class RecordSettings {
    */
   public static String linkHeader(String id) {
     return id.isBlank() ? null : "x" + HexFormat.of().formatHex(id.strip().getBytes(UTF_8));
+  }
+
+  /** Returns whether a connector's records are the entries of a log, unlike those of a capture. */
+  static boolean carriesEntries(ConfigDef connector) {
+    return connector.names().contains(LINK_ID);
   }
 
   /** Whether Kafka accepts a name for a topic. */
@@ -184,7 +186,7 @@ public final class RecordSettings {
   static Object parsed(String key, String value) {
     return switch (key) {
       case TOPICS -> ConfigDef.parseType(key, value, ConfigDef.Type.LIST);
-      case ConverterSettings.VALUE -> null;
+      case ConverterSettings.KEY, ConverterSettings.VALUE -> null;
       default -> value;
     };
   }

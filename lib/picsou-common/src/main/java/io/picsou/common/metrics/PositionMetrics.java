@@ -41,7 +41,7 @@ public final class PositionMetrics {
       DoubleSupplier entry) {
     Map<String, String> tags = new LinkedHashMap<>();
     tags.put("role", role.name().toLowerCase(Locale.ROOT));
-    // Older releases of picsou status would take a bean with the tag connector for a replica.
+    // picsou status would take a bean with the tag connector for a replica.
     tags.put("name", settings.getOrDefault("name", ""));
     tags.put("log", log);
     tags.put("topic", topic);

@@ -1,6 +1,5 @@
 package io.picsou.common.tls;
 
-import io.picsou.common.settings.PemFile;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;

@@ -2,8 +2,6 @@ package io.picsou.common.tls;
 
 import static io.picsou.common.tls.StoreSettings.KEY_PASSWORD;
 
-import io.picsou.common.settings.OwnCertificate;
-import io.picsou.common.settings.PemFile;
 import io.picsou.common.tls.StoreSettings.Store;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;

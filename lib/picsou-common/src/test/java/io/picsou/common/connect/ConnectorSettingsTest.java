@@ -56,8 +56,6 @@ class ConnectorSettingsTest {
         .hasMessageContaining("did you mean picsou.wait.ms?");
     assertThat(errors(settings)).containsOnlyKeys("picsou.wait.ms");
     assertThat(errors(settings).get("picsou.wait.ms").get(0)).contains("picsou.wiat.ms");
-    assertThat(SETTINGS.findErrors(settings, () -> true).configValues())
-        .anyMatch(value -> !value.errorMessages().isEmpty());
   }
 
   @Test
@@ -100,8 +98,6 @@ class ConnectorSettingsTest {
     Map<String, String> typo = with("records.packd", "true");
 
     assertThat(errors(guarded, typo)).containsOnlyKeys("records.packed");
-    assertThat(guarded.findErrors(typo, () -> true).configValues())
-        .allMatch(value -> value.errorMessages().isEmpty());
     assertThat(guarded.parse(typo).getBoolean("records.packed")).isFalse();
     assertThat(errors(guarded, with("records.packd", "1", "records.packed", "true"))).isEmpty();
     assertThat(errors(guarded, with("records.packed.enabled", "true"))).isEmpty();
@@ -298,6 +294,8 @@ class ConnectorSettingsTest {
 
   private static Map<String, String> with(String... pairs) {
     Map<String, String> settings = new HashMap<>(Map.of("topic", "log"));
+    settings.putAll(Map.of("key.converter", "ByteArray", "value.converter", "ByteArray"));
+
     for (int i = 0; i < pairs.length; i += 2) {
       settings.put(pairs[i], pairs[i + 1]);
     }
@@ -318,13 +316,35 @@ class ConnectorSettingsTest {
   @Test
   void aToleranceWithSpacesIsInvalidButDoesNotStopAStoredConnector() {
     ConnectorSettings source = ConnectorSettings.of(RecordSettings.source());
-    Map<String, String> given = Map.of("topic", "t", "errors.tolerance", " all ");
+    Map<String, String> given =
+        Map.of(
+            "topic",
+            "t",
+            "errors.tolerance",
+            " all ",
+            "key.converter",
+            "ByteArray",
+            "value.converter",
+            "ByteArray");
 
-    assertThat(source.findErrors(given, () -> false).configValues())
+    assertThat(source.validate(given).configValues())
         .anyMatch(
             each -> each.name().equals("errors.tolerance") && !each.errorMessages().isEmpty());
-    assertThat(source.findErrors(given, () -> true).configValues())
-        .allMatch(each -> each.errorMessages().isEmpty());
     assertThat(RecordSettings.toleratesErrors(source.parse(given).originalsStrings())).isTrue();
+  }
+
+  @Test
+  void bothConvertersMustBeNamedInAWorkerOnly() {
+    for (SettingsGroup records : List.of(RecordSettings.source(), RecordSettings.sink())) {
+      ConnectorSettings connector = ConnectorSettings.of(records);
+      Map<String, String> given = new HashMap<>(Map.of("topic", "t"));
+
+      assertThat(errors(connector, TaskHost.embedded(given))).isEmpty();
+      assertThat(errors(connector, given)).containsKey("value.converter");
+      given.put("value.converter", "ByteArray");
+      assertThat(errors(connector, given)).containsOnlyKeys("key.converter");
+      given.put("key.converter", "StringConverter");
+      assertThat(errors(connector, given)).isEmpty();
+    }
   }
 }

@@ -56,8 +56,8 @@ final class ReceiverVouching {
   private final Output output;
 
   /**
-   * Replicas that are never asked for digests: this one, and those that announced that they run an
-   * old release or use commit proofs.
+   * Replicas that are never asked for digests: this one, and those that announced that they do not
+   * vouch, as with commit proofs.
    */
   private final Set<Peer> notVouching = new HashSet<>();
 

@@ -24,7 +24,7 @@ final class SenderVouching {
   /** How long digests are batched, because every message has a fixed cost. */
   private final long lingerNanos;
 
-  /** Receivers that want no digests, because they run an old release or verify commit proofs. */
+  /** Receivers that want no digests, because they verify commit proofs. */
   private final BitSet optedOut = new BitSet();
 
   private Link link;

@@ -38,7 +38,10 @@ public final class FingerprintTally {
    */
   private final Map<Peer, LogFingerprint> announced = new LinkedHashMap<>();
 
-  /** The senders that have sent entries without a fingerprint, as those of older releases do. */
+  /**
+   * The senders that have sent entries without a fingerprint, as those of a log do that a release
+   * before 1.7.0 has trimmed.
+   */
   private final BitSet unidentified = new BitSet();
 
   /** The last fingerprints of senders that contradict the copy, by replica ID. */

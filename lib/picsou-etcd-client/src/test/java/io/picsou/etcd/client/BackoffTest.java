@@ -2,8 +2,8 @@ package io.picsou.etcd.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.common.Backoff;
 import io.picsou.etcd.client.connection.EtcdMember;
-import io.picsou.log.Backoff;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;

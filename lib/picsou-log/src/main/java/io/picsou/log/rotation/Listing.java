@@ -214,7 +214,7 @@ final class Listing {
     Member similar = isPrefix ? get(index) : copies.get(get(next));
     if (isPrefix || (isFinished && similar != null)) {
       throw new ContinuityException(
-          "One of %s and %s may be a backup of the other, because it has no other lines. If the"
+          "One of %s and %s may be a backup of the other, because it has only the other's first lines. If the"
               + " application has written these lines twice, as with a header, add the line %s and restart the task. Otherwise move the backup away, and name the next line in the offset.",
           similar, get(next), settings.lineThatAllows(RotationSettings.HEADERS));
     }

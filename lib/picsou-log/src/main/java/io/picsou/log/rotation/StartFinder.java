@@ -162,8 +162,8 @@ public final class StartFinder {
     }
     if (found.isEmpty() || mayBeOnlyHeader(listing, found.getAsInt())) {
       throw new ContinuityException(
-          "The file with that line may be gone, because %s may only begin alike. Name the next line in the offset.",
-          listing.get(candidates.get(0)));
+          "Its file cannot be identified, because %s may only begin with the same lines, such as a header. Name the next line in the offset.",
+          candidates.size() == 1 ? listing.get(candidates.get(0)) : candidates.size() + " files");
     }
     refuseCopy(listing, found.getAsInt());
 
@@ -220,9 +220,9 @@ public final class StartFinder {
                     || (!own.isCompressed() && own.device() == current.device()));
     if (truncated.isPresent()) {
       throw new ContinuityException(
-          "The file with that line was copied to %s and then truncated, as by copytruncate, which"
-              + " can lose lines. If you have decompressed or restored that file yourself,"
-              + " remove the field inode from the offset.",
+          "%s has that line, but the current file has its inode. After copytruncate, lines may be lost:"
+              + " let the rotator rename the file instead, and name the next line in the offset. If you"
+              + " have only decompressed or restored the file, remove the field inode from the offset.",
           own);
     }
   }

@@ -229,10 +229,7 @@ public final class FileLogAppender implements AutoCloseable {
     last = run.last();
   }
 
-  /**
-   * Raises the file's format version before its first gap is written, so that older releases refuse
-   * to read it.
-   */
+  /** Raises the file's format version before its first gap is written. */
   private void allowGaps() {
     if (!hasGaps) {
       attempt(

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 /**
  * The fixed header of every log file: a magic string, the format version and four zero bytes. It
  * has no timestamp or writer ID, so that equal entries give equal files. Version 2 marks logs with
- * gaps, which older releases cannot read.
+ * gaps.
  */
 final class LogHeader {
   static final int BYTES = 16;

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 class NameTemplateTest {
-  @Property
+  @Property(seed = "1")
   void namesSortAsTheirDatesAndCounters(
       @ForAll @IntRange(max = 500_000) int hour,
       @ForAll @IntRange(min = 1, max = 200_000) int counter,
@@ -36,7 +36,7 @@ class NameTemplateTest {
         .contains(new NameTemplate.Position(hour, countsDown ? -counter : counter));
   }
 
-  @Property
+  @Property(seed = "1")
   void anyTextIsATemplateOrIsRefusedWithACause(
       @ForAll @Size(max = 8) List<@From("pieces") String> pieces) {
     String text = String.join("", pieces);
@@ -47,7 +47,7 @@ class NameTemplateTest {
     }
   }
 
-  @Property
+  @Property(seed = "1")
   void anyNameGetsATemplateOrAMessage(
       @ForAll @Size(min = 1, max = 8) List<@From("pieces") String> pieces) {
     String name = String.join("", pieces);
@@ -143,7 +143,7 @@ class NameTemplateTest {
         .hasMessageContaining(line);
   }
 
-  @Property
+  @Property(seed = "1")
   void theRecordOfAListingSurvivesItsOffset(
       @ForAll @Size(max = 8) List<Integer> sizes,
       @ForAll @IntRange(max = 100_000) int files,

@@ -230,7 +230,7 @@ class ContinuityTest extends RotationFixture {
     log.deleteOldest();
     restart();
 
-    assertStopsBefore(4, "may only begin alike");
+    assertStopsBefore(4, "may only begin with");
   }
 
   @Test

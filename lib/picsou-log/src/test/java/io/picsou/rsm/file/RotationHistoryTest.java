@@ -446,9 +446,9 @@ class RotationHistoryTest {
       Path file = index < log.rotated.size() ? log.rotated.get(index) : log.written();
       long sequence = read.position().sequence();
       Map<String, Object> fields = new HashMap<>(read.fields());
-      if (stop.getMessage().contains("If you have decompressed")) {
+      if (stop.getMessage().contains("only decompressed")) {
         fields.remove("inode");
-      } else if (stop.getMessage().contains("may only begin alike")) {
+      } else if (stop.getMessage().contains("may only begin with")) {
         assertThat(allowed.contains(RotationSettings.HEADERS) || wasCopied || !hasBirthTimes)
             .as("%s", stop)
             .isTrue();

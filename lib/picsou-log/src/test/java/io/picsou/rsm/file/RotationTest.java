@@ -59,7 +59,7 @@ class RotationTest extends RotationFixture {
     log.deleteOldest();
     restart();
 
-    assertStopsBefore(2, "may only begin alike");
+    assertStopsBefore(2, "may only begin with");
   }
 
   @Test
@@ -70,7 +70,7 @@ class RotationTest extends RotationFixture {
     fields = Map.of("first", 1, "inode", inode(log.path), "created", 1);
     restart();
 
-    assertStopsBefore(2, "may only begin alike");
+    assertStopsBefore(2, "may only begin with");
   }
 
   @Test
@@ -294,7 +294,7 @@ class RotationTest extends RotationFixture {
     assertStopsBefore(3, "copytruncate");
 
     restart();
-    assertStopsBefore(3, "and then truncated");
+    assertStopsBefore(3, "After copytruncate");
   }
 
   @Test

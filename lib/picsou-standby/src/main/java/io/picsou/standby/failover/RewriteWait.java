@@ -19,7 +19,7 @@ record RewriteWait(Site standby, Operator operator) {
 
   private static final Duration POLL = Duration.ofMillis(500);
 
-  /** Waits only if the writes are under way, which an older release never begins. */
+  /** Waits only if the writes are under way. */
   void runIfBegun(RevisionGap gap) throws InterruptedException {
     RewriteRecord record =
         gap.isBumped()

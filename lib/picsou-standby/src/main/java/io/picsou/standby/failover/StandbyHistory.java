@@ -36,7 +36,7 @@ public record StandbyHistory(Site primary, Site standby, Operator operator) {
    * Returns the cause and both remedies if the primary has another history.
    *
    * @param comparesKeys whether to compare all keys if the digests decide nothing, as after a
-   *     compaction, or with workers of an older release
+   *     compaction, or if the sources store no digests
    */
   public Optional<String> findDivergence(boolean comparesKeys) throws InterruptedException {
     for (int attempt = 1; ; attempt++) {

@@ -101,14 +101,15 @@ final class ActiveMirror implements AutoCloseable {
    */
   private MirrorCheckpoint checkpoint;
 
-  /** Whether the stored checkpoint is older than the one in memory. */
-  private boolean checkpointDirty;
+  /** By which revisions the checkpoint in memory is ahead of the stored one. A write resets it. */
+  private enum Unstored {
+    NONE,
+    /** They change only reserved keys, such as checkpoints, so storing them could echo for ever. */
+    RESERVED_KEYS,
+    OTHER_KEYS
+  }
 
-  /**
-   * Whether the source has changed only reserved keys, such as checkpoints, since the checkpoint
-   * was stored.
-   */
-  private boolean onlyReservedKeysChanged;
+  private Unstored unstored = Unstored.NONE;
 
   /**
    * Whether the source is known to be the checkpoint's cluster, by a shared address or by its
@@ -475,8 +476,10 @@ final class ActiveMirror implements AutoCloseable {
     if (changes.isEmpty()) {
       boolean onlyReserved =
           revision.events().stream().allMatch(each -> KeyRange.isReserved(each.getKv().getKey()));
-      onlyReservedKeysChanged = onlyReserved && (onlyReservedKeysChanged || !checkpointDirty);
-      checkpointDirty = true;
+      unstored =
+          onlyReserved && unstored != Unstored.OTHER_KEYS
+              ? Unstored.RESERVED_KEYS
+              : Unstored.OTHER_KEYS;
     }
     return changes;
   }
@@ -511,8 +514,7 @@ final class ActiveMirror implements AutoCloseable {
         ByteString next = pass.next(changes);
         target.sweepLeases(changes, checkpoint.copied(), next);
         MirrorCheckpoint advanced = checkpoint.copiedBelow(next).heldBy(leaderLease.id());
-        checkpointDirty = true;
-        onlyReservedKeysChanged = false;
+        unstored = Unstored.OTHER_KEYS;
         if (!changes.isEmpty() || next == null || idleTimer.due(System.nanoTime())) {
           if (!target.write(toStore(advanced), changes, checkpoint.copied(), next, revision)) {
             return;
@@ -575,12 +577,12 @@ final class ActiveMirror implements AutoCloseable {
   }
 
   private void onWritten(ChangeSet changes) {
-    if (changes.isEmpty() && onlyReservedKeysChanged) {
+    if (changes.isEmpty() && unstored == Unstored.RESERVED_KEYS) {
       idleTimer.wroteWithoutChanges();
     } else {
       idleTimer.wroteWithChanges();
     }
-    checkpointDirty = false;
+    unstored = Unstored.NONE;
     firstEvidence = false;
     lastTargetCheckNanos = System.nanoTime();
     context.recordWritten(changes.size());
@@ -633,7 +635,7 @@ final class ActiveMirror implements AutoCloseable {
         || target.hasStaleLeases()
         || target.checkpoint().partial() != (checkpoint.partial() || isSourceIncomplete())
         || isRecordedRevisionBehind(chain.summary().firstRevision())
-        || (checkpointDirty && idleTimer.due(System.nanoTime()))) {
+        || (unstored != Unstored.NONE && idleTimer.due(System.nanoTime()))) {
       write(new ChangeSet());
     } else if (System.nanoTime() - lastTargetCheckNanos >= TARGET_CHECK_NANOS) {
       target.check();

@@ -1,9 +1,9 @@
 package io.picsou.standby.mirror;
 
 import com.google.common.collect.Iterables;
+import io.picsou.common.Backoff;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.connection.LeaseClient;
-import io.picsou.log.Backoff;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.failover.ClusterAccess;
 import java.time.Duration;

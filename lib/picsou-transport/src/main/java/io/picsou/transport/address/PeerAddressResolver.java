@@ -16,8 +16,7 @@ import java.util.stream.Stream;
  *
  * <p>Even a receiver with a configured address may be on another receiver's host, because Connect
  * moves tasks between workers. It keeps its port when it moves. Other hosts are tried only if no
- * other receiver has the same port, because receivers of older releases accept callers that are
- * searching for a different receiver.
+ * other receiver has the same port, because two such receivers could not share a host.
  */
 @FunctionalInterface
 public interface PeerAddressResolver {

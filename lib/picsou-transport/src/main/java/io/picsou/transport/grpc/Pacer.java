@@ -19,8 +19,7 @@ import java.util.concurrent.TimeUnit;
  * steady stream.
  *
  * <p>Queued bytes make the channel unwritable, which stops the HTTP/2 encoder. That bounds the
- * queue, and keeps HTTP/2 frames small. Receivers of older releases need that, because their
- * keepalive counts only complete frames.
+ * queue, and keeps HTTP/2 frames small.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // Netty closes the connection if a write fails
 final class Pacer extends ChannelOutboundHandlerAdapter {

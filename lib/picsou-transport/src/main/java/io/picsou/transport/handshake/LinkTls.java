@@ -1,6 +1,6 @@
 package io.picsou.transport.handshake;
 
-import io.picsou.common.settings.PemFile;
+import io.picsou.common.tls.PemFile;
 import io.picsou.common.tls.StoreSettings;
 import io.picsou.common.tls.TlsLoader;
 import io.picsou.transport.config.LinkKeys;

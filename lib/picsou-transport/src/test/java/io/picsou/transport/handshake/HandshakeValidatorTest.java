@@ -45,6 +45,14 @@ class HandshakeValidatorTest {
   }
 
   @Test
+  void aReplicaWithTheFirstVersionOfTheStripesIsRefusedWithTheCause() {
+    Wire.Hello older = hello(Peer.sender(0)).toBuilder().clearStripeVersion().build();
+
+    assertRefused(
+        older, Status.Code.FAILED_PRECONDITION, "runs a release before 1.2.0; upgrade it");
+  }
+
+  @Test
   void anotherReleaseIsRefused() {
     Wire.Hello newer = hello(Peer.sender(0)).toBuilder().setVersion(2).build();
     assertRefused(newer, Status.Code.FAILED_PRECONDITION, "run the same release at both ends");

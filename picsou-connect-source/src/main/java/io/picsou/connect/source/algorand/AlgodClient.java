@@ -3,7 +3,7 @@ package io.picsou.connect.source.algorand;
 import com.fasterxml.jackson.core.JsonFactory;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonToken;
-import io.picsou.common.settings.PemFile;
+import io.picsou.common.tls.PemFile;
 import io.picsou.common.tls.ReloadingValue;
 import io.picsou.core.entry.EntryCodec;
 import java.io.IOException;

@@ -1,8 +1,8 @@
 package io.picsou.connect.source.algorand;
 
+import io.picsou.common.Backoff;
 import io.picsou.common.settings.HostPort;
-import io.picsou.common.settings.PemFile;
-import io.picsou.log.Backoff;
+import io.picsou.common.tls.PemFile;
 import io.picsou.log.ServerSettings;
 import java.net.URI;
 import java.nio.file.Path;

@@ -1,7 +1,7 @@
 package io.picsou.connect.source.algorand;
 
+import io.picsou.common.Backoff;
 import io.picsou.connect.source.algorand.AlgodClient.Response;
-import io.picsou.log.Backoff;
 import java.io.EOFException;
 import java.io.IOException;
 import java.time.Duration;

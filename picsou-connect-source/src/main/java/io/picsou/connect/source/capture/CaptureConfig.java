@@ -9,6 +9,7 @@ import io.picsou.common.connect.ConnectorSettings;
 import io.picsou.common.connect.ConverterSettings;
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.common.connect.SettingsGroup;
+import io.picsou.common.connect.TaskHost;
 import io.picsou.common.settings.SettingList;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.keys.KeyInterval;
@@ -16,11 +17,9 @@ import io.picsou.etcd.client.keys.KeyIntervals;
 import io.picsou.etcd.replication.capture.SnapshotMode;
 import java.time.Duration;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.CaseInsensitiveValidString;
@@ -150,15 +149,16 @@ public final class CaptureConfig {
 
   private void check() {
     for (String setting : convertersOfBytes()) {
-      // A transformation may turn the bytes into text.
-      if (worker().converter(setting).equals(WorkerSettings.STRING)
-          && !worker().hasTransformations()) {
+      String converter = worker().converter(setting);
+      boolean isUnnamed =
+          converter.equals(WorkerSettings.DEFAULT)
+              && !TaskHost.isEmbedded(config.originalsStrings());
+      if (isUnnamed || converter.equals(WorkerSettings.STRING)) {
         throw new ConfigException(
             format(DataFormat.KEY).text() ? DataFormat.VALUE : DataFormat.KEY,
             "bytes",
-            "StringConverter replaces bytes with text such as [B@4a8273e3. Set "
-                + setting
-                + " to a converter that supports bytes, such as JsonConverter");
+            "StringConverter%s replaces bytes with text such as [B@4a8273e3. Set %s to a converter that supports bytes, such as JsonConverter"
+                .formatted(isUnnamed ? ", which may be the worker's default," : "", setting));
       }
     }
     for (ByteString prefix : prefixes()) {
@@ -238,14 +238,6 @@ public final class CaptureConfig {
       return List.of(ConverterSettings.KEY, ConverterSettings.VALUE);
     }
     return format(DataFormat.VALUE).text() ? List.of() : List.of(ConverterSettings.VALUE);
-  }
-
-  /** Returns the settings of the converters that may damage bytes despite validation. */
-  public Set<String> unverifiedConverters() {
-    Set<String> suspect = Set.of(WorkerSettings.DEFAULT, WorkerSettings.STRING);
-    Set<String> settings = new HashSet<>(convertersOfBytes());
-    settings.removeIf(each -> !suspect.contains(worker().converter(each)));
-    return settings;
   }
 
   boolean hasStructKeys() {

@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps a connector's prefixes and their {@link Coverage} in a source partition of its own. A task
  * cannot enumerate its offsets, so it could otherwise not find those of former prefixes. The offset
- * of a prefix cannot hold its coverage, because 1.1.0 rejects unknown fields there. Only heartbeats
- * carry the list, because a change event needs its own offset. Not thread-safe.
+ * of a prefix does not hold its coverage. Only heartbeats carry the list, because a change event
+ * needs its own offset. Not thread-safe.
  */
 public final class PrefixList {
   public static final Map<String, String> PARTITION = Map.of("list", "prefixes");
@@ -28,7 +28,7 @@ public final class PrefixList {
   private static final Logger LOG = LoggerFactory.getLogger(PrefixList.class);
   private static final String PREFIXES = "prefixes";
 
-  /** A field of its own, because 1.2.0 takes any new name in the settings for a change. */
+  /** Offsets of 1.2.0 lack this field. */
   private static final String EFFECTS = "transforms";
 
   private final CaptureConfig config;

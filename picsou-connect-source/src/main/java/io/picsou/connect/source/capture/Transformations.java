@@ -69,7 +69,7 @@ record Transformations(WorkerSettings worker) {
     return REWRITING.matcher(type).matches() && !copiesToHeader;
   }
 
-  /** Tasks of 1.2.0 compute this too, so its definition must not change. */
+  /** Offsets store this checksum, so its definition must not change. */
   private String checksumWithout(List<String> omitted) {
     List<String> kept = aliases().stream().filter(alias -> !omitted.contains(alias)).toList();
     Set<String> unused = new HashSet<>();

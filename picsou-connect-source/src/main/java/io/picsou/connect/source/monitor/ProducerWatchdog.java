@@ -2,7 +2,6 @@ package io.picsou.connect.source.monitor;
 
 import io.picsou.common.connect.FailureCode;
 import io.picsou.common.connect.RecordSettings;
-import io.picsou.connect.source.inspection.WorkerThread;
 import io.picsou.connect.source.monitor.ProducerProbe.State;
 import io.picsou.transport.StallMetrics;
 import java.time.Duration;

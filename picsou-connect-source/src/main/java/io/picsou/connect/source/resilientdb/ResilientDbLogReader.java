@@ -1,8 +1,8 @@
 package io.picsou.connect.source.resilientdb;
 
+import io.picsou.common.Backoff;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
-import io.picsou.log.Backoff;
 import io.picsou.rsm.CommittedLogReader;
 import io.picsou.rsm.LogPosition;
 import io.picsou.rsm.RsmException;

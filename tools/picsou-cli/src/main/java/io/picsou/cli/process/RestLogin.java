@@ -1,6 +1,6 @@
 package io.picsou.cli.process;
 
-import io.picsou.common.settings.PemFile;
+import io.picsou.common.tls.PemFile;
 import io.picsou.standby.pair.rest.RestSecurity;
 import java.nio.file.Path;
 import java.util.Objects;

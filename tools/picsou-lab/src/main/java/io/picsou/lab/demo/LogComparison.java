@@ -1,5 +1,7 @@
 package io.picsou.lab.demo;
 
+import com.google.common.hash.Hashing;
+import com.google.common.io.MoreFiles;
 import io.picsou.lab.demo.DemoReport.LogReport;
 import io.picsou.rsm.file.LogFiles;
 import java.io.IOException;
@@ -20,7 +22,7 @@ final class LogComparison {
 
   private LogComparison(Path reference, long expected) throws IOException {
     this.reference = reference;
-    this.referenceDigest = Digests.of(reference);
+    this.referenceDigest = digest(reference, Long.MAX_VALUE);
     this.expected = expected;
   }
 
@@ -43,8 +45,8 @@ final class LogComparison {
   }
 
   private void add(String replica, boolean killed, ReplicaFiles files) throws IOException {
-    String digest = Digests.of(files.log());
-    String wanted = killed ? Digests.of(reference, files.logBytes()) : referenceDigest;
+    String digest = digest(files.log(), Long.MAX_VALUE);
+    String wanted = killed ? digest(reference, files.logBytes()) : referenceDigest;
     boolean identical = digest.equals(wanted);
     long entries = LogFiles.verify(files.log()).entries();
     reports.add(new LogReport(replica, killed, entries, files.logBytes(), digest, identical));
@@ -62,5 +64,9 @@ final class LogComparison {
 
   List<String> problems() {
     return problems;
+  }
+
+  private static String digest(Path file, long firstBytes) throws IOException {
+    return MoreFiles.asByteSource(file).slice(0, firstBytes).hash(Hashing.sha256()).toString();
   }
 }

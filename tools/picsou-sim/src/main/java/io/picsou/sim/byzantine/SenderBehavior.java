@@ -43,8 +43,8 @@ public enum SenderBehavior {
   OTHER_LOG(BehaviorKind.FORGERIES),
   /** Vouches with wrong digests, for wrong ranges, or not at all. */
   FALSE_VOUCHES(BehaviorKind.FORGERIES),
-  /** Pretends to run a release that does not vouch, and forges entries. */
-  OLD_RELEASE(BehaviorKind.FORGERIES),
+  /** Announces that it does not vouch, and forges entries. */
+  NO_VOUCHES(BehaviorKind.FORGERIES),
   /** Reports available entries as unavailable, and invents snapshot starts. */
   FALSE_GAPS(BehaviorKind.GAPS),
   /** Never reports unavailable entries. */
@@ -144,7 +144,7 @@ public enum SenderBehavior {
                       }));
             }
           };
-      case OLD_RELEASE ->
+      case NO_VOUCHES ->
           (original, out) -> {
             if (!(original.message() instanceof Message.Vouch)) {
               out.accept(Rewrites.frame(original, Rewrites::altered));

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  */
 public final class ScenarioGenerator {
   /** Increase this whenever a change makes a seed generate a different history. */
-  public static final int VERSION = 12;
+  public static final int VERSION = 13;
 
   /** The minimum share of histories that run Picsou, if it is among the strategies. */
   private static final double PICSOU_SHARE = 0.5;

@@ -36,12 +36,6 @@ public final class RangePages implements Page.Reader {
     RangeResponse ask(Supplier<RangeRequest> next) throws InterruptedException;
   }
 
-  /** As the other constructor, for a range that was not read before. */
-  public RangePages(
-      Asker asker, int prefixBytes, Predicate<ByteString> filter, RangeRequest range) {
-    this(asker, prefixBytes, filter, range, new RangeMemory());
-  }
-
   /**
    * Creates a reader without sending a request.
    *

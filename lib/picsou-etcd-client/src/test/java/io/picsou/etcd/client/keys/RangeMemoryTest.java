@@ -57,7 +57,8 @@ class RangeMemoryTest {
 
     private List<ByteString> read(KeyInterval range) throws InterruptedException {
       List<ByteString> read = new ArrayList<>();
-      RangePages pages = new RangePages(this::ask, 0, key -> true, range.request().build());
+      RangePages pages =
+          new RangePages(this::ask, 0, key -> true, range.request().build(), new RangeMemory());
       Page page;
       do {
         page = pages.next();
@@ -157,7 +158,7 @@ class RangeMemoryTest {
   void endsIfTheOtherKeysWereDeletedMeanwhile() throws InterruptedException {
     Keys keys = new Keys(texts("key-%08d"::formatted));
     RangeRequest all = KeyIntervals.ALL.intervals().get(0).request().build();
-    RangePages pages = new RangePages(keys::ask, 0, key -> true, all);
+    RangePages pages = new RangePages(keys::ask, 0, key -> true, all, new RangeMemory());
     pages.next();
 
     keys.keys.clear();

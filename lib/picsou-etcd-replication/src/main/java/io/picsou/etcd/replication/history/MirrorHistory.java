@@ -28,8 +28,8 @@ public record MirrorHistory(long newestCreated, RaftPosition raft, boolean stand
   }
 
   /**
-   * Parses the stored form. Returns {@link #NONE} for any other text, and for evidence that an
-   * instance of an older release has left behind when it took over.
+   * Parses the stored form. Returns {@link #NONE} for any other text, and for evidence that belongs
+   * to an earlier lease.
    *
    * @param lease the lease in the mirror's checkpoint
    */

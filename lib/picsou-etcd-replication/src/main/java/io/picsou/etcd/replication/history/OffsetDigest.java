@@ -8,8 +8,7 @@ import java.util.regex.Pattern;
  * The field {@code digest} of a source offset. A source that may not store its {@link RaftPosition}
  * in the cluster keeps the surplus here. Immutable.
  *
- * <p>Older releases reject an offset with an unknown field, but they ignore a digest that names
- * another revision. So 19 digits take the place of the revision: 1 for a negative surplus or else
+ * <p>In the stored form, 19 digits take the place of the revision: 1 for a negative surplus or else
  * 2, 15 digits of its magnitude, and three check digits of the revision.
  *
  * @param digest the text of a {@link io.picsou.etcd.client.LastRevision}, or null

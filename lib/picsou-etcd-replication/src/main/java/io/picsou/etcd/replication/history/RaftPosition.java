@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * enough of them can hide a restore without a bump. The term is no evidence, because a member that
  * has installed a Raft snapshot reports an old one.
  *
- * @param term only older releases compare it
+ * @param term is stored, but not compared
  * @param surplus the index minus the revision. An entry makes at most one revision, whereas a
  *     restored cluster starts with all revisions of its backup, and hardly any entries
  */

@@ -9,8 +9,7 @@ import java.util.regex.Pattern;
  * standby, the table also gives the ID -1 the value 1.
  *
  * <p>A header of its own would make the entries of old and new replicas differ during an upgrade.
- * Sources of 1.0.0 and 1.1.0 copy this table into the same entry, and their sinks ignore it,
- * because etcd never chooses these lease IDs.
+ * It cannot be mistaken for leases, because etcd never chooses these lease IDs.
  */
 public final class Heartbeat {
   /** The time of the last heartbeat of a log, which makes the age of its copies unknown. */

@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 
 /**
  * The entry headers of a log that replicates leases. Payloads are the same with and without leases,
- * so older sinks and other consumers can ignore these headers. All values are ASCII. Stateless.
+ * so other consumers can ignore these headers. All values are ASCII. Stateless.
  */
 public final class LeaseHeaders {
   /** Lists the payload's leased keys as {@code INDEX:LEASE:CREATE_REVISION,...}. */

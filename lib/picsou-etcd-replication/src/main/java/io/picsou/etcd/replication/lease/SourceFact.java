@@ -4,9 +4,19 @@ import com.google.protobuf.ByteString;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A number that a standby keeps about its source, stored as {@code v1 NUMBER}. */
+/**
+ * A number that a standby keeps about its source, stored as {@code v1 NUMBER}.
+ *
+ * <p>A standby is promoted when its source may be lost, and cannot be asked any more. The promotion
+ * must still raise the revision above all that clients have seen, and report how old the copy is.
+ * So the standby records these numbers while it replicates.
+ */
 public enum SourceFact {
-  /** A log's sequence number minus the source revision of the same entry. */
+  /**
+   * A log's sequence number minus the source revision of the same entry. A new etcd cluster is at
+   * revision 1, so entry 1 is revision 2, and the shift is -1: the checkpoint 41 means revision 42.
+   * A log that begins after revision 812 has the shift -812.
+   */
   SHIFT,
   /** A revision that the source has reached. A mirror updates it while it lags. */
   REVISION,

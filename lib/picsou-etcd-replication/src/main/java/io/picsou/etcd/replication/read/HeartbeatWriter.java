@@ -35,7 +35,7 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
   private final SinkKeys keys;
   private final long intervalMillis;
 
-  /** By default, a log without leases has no heartbeats, because older sources would omit them. */
+  /** By default, a log without leases has no heartbeats, so that stored logs keep their entries. */
   private final boolean needsLeases;
 
   private final LongSupplier verifiedRevision;

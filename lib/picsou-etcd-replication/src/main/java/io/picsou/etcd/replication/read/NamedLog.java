@@ -67,10 +67,26 @@ final class NamedLog implements AutoCloseable {
   /** Revisions that the watch has returned, and that have not become entries yet. */
   private final Deque<RevisionEvents> unread = new ArrayDeque<>();
 
-  /** Whether history was lost, so that the next entry must be the start of a snapshot. */
-  private boolean needsSnapshotStart;
+  /**
+   * What the next entry belongs to.
+   *
+   * <pre>
+   *   CHANGES      a snapshot's first marker    SNAPSHOT
+   *   SNAPSHOT     its last marker              CHANGES
+   *   any          history is lost              GAP
+   *   GAP          a snapshot's start is found  SNAPSHOT
+   * </pre>
+   */
+  private enum Phase {
+    CHANGES,
+    SNAPSHOT,
+    /** The next entry must be the start of a snapshot. */
+    GAP
+  }
 
-  /** Why that snapshot has to replace a revision that could be read, or null. */
+  private Phase phase = Phase.CHANGES;
+
+  /** Why the snapshot after a gap has to replace a revision that could be read, or null. */
   private HistoryUnavailableException oversized;
 
   /** How the cluster is known to have lost revisions that were read, or null. */
@@ -78,9 +94,6 @@ final class NamedLog implements AutoCloseable {
 
   /** Whether {@link SnapshotCoordinator#resume} has succeeded. */
   private boolean startupChecked;
-
-  /** Whether the last snapshot marker that was read is not the end of its snapshot. */
-  private boolean inSnapshot;
 
   private volatile String snapshotOutage;
   private volatile PeriodicRequest heartbeats;
@@ -130,7 +143,7 @@ final class NamedLog implements AutoCloseable {
 
   /** Whether a snapshot needs this reader's reads in order to advance. */
   boolean isInSnapshot() {
-    return (inSnapshot && !snapshots.isPausing()) || needsSnapshotStart;
+    return phase == Phase.GAP || (phase == Phase.SNAPSHOT && !snapshots.isPausing());
   }
 
   void requireBegunLog(long revision) {
@@ -174,7 +187,7 @@ final class NamedLog implements AutoCloseable {
   EntryBuffer.Item next(Duration timeout) throws InterruptedException {
     try {
       if (!isAdmitted(timeout)
-          || (needsSnapshotStart && !seekToSnapshot(timeout))
+          || (phase == Phase.GAP && !seekToSnapshot(timeout))
           || (unread.isEmpty() && !watchRevisions(timeout))) {
         return null;
       }
@@ -265,7 +278,7 @@ final class NamedLog implements AutoCloseable {
     } else {
       LOG.warn("{}. The log resumes with a snapshot", e.reason());
     }
-    needsSnapshotStart = true;
+    phase = Phase.GAP;
     historyRewritten = e.isHistoryRewritten() ? e.reason() : null;
     snapshots.registration().onHistoryLost(leases.isOn());
     unread.clear();
@@ -303,7 +316,7 @@ final class NamedLog implements AutoCloseable {
     }
     sequencer.skipTo(revision);
     leases.skip();
-    needsSnapshotStart = false;
+    phase = Phase.SNAPSHOT;
     oversized = null;
     return true;
   }
@@ -361,7 +374,7 @@ final class NamedLog implements AutoCloseable {
     }
     leases.advance(revision);
     if (marker != null) {
-      inSnapshot = !marker.isEnd();
+      phase = marker.isEnd() ? Phase.CHANGES : Phase.SNAPSHOT;
       SnapshotChunk chunk =
           marker.isEnd() ? null : snapshots.readChunk(revision.revision(), marker, leases.isOn());
       leases.publishTtls(revision.revision(), chunk);

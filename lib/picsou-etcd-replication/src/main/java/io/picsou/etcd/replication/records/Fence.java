@@ -13,10 +13,7 @@ public final class Fence {
 
   private Fence() {}
 
-  /**
-   * Returns a fence that states the given reason. Older releases, which do not know fences, quote
-   * the value in their error message.
-   */
+  /** Returns a fence that states the given reason. */
   public static ByteString value(String reason) {
     return PREFIX.concat(ByteString.copyFromUtf8(reason));
   }

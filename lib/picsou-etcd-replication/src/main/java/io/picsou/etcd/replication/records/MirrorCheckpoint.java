@@ -117,7 +117,7 @@ public record MirrorCheckpoint(
     return new MirrorCheckpoint(revision, copied, cluster, prefix, lease, from, true, restored);
   }
 
-  /** Returns this checkpoint flagged as restored. Older releases cannot parse it, and stop. */
+  /** Returns this checkpoint flagged as restored. */
   public MirrorCheckpoint asRestored() {
     return new MirrorCheckpoint(revision, copied, cluster, prefix, lease, from, partial, true);
   }

@@ -20,7 +20,10 @@ import java.util.regex.Pattern;
  *   v1 start=812 shift=-1 bytes=262144 keys=5d0c1f3a end
  * </pre>
  *
- * Immutable.
+ * <p>With the shift -1, a marker that is written in revision 812 becomes entry 811. Sequence
+ * numbers must never go back, but revisions do at a restore. A snapshot after a restore therefore
+ * raises the shift: if it begins in revision 500 as entry 10^15, revision 501 becomes entry 10^15 +
+ * 1. Immutable.
  *
  * @param start the revision of the snapshot's first marker; 0 in that marker itself
  * @param shift the difference between a sequence number and its revision, from this marker on
@@ -40,18 +43,17 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
               + " keys=(?<keys>[0-9a-f]{8})(?<end> end)?");
 
   /**
-   * Requests the snapshot that adds leases to an existing log. Releases without leases mistake it
-   * for a marker of a later version and stop, instead of producing different entries than their
-   * peers.
+   * Requests the snapshot that adds leases to an existing log. Its stored form resembles a marker
+   * of version 2.
    */
   public static final ByteString BEGIN_WITH_LEASES = ByteString.copyFromUtf8("v2 start=leases");
 
-  /** Requests a snapshot that no target waits for. Older sources take it at full speed. */
+  /** Requests a snapshot that no target waits for. */
   public static final ByteString BEGIN_PACED = ByteString.copyFromUtf8("begin paced");
 
   /**
-   * The size of chunks in a paced snapshot, and in no other. It records the choice in a form that
-   * all releases pass on from marker to marker.
+   * The size of chunks in a paced snapshot, and in no other. Markers have no field for that choice,
+   * because all replicas must parse them during an upgrade.
    */
   public static final int PACED_CHUNK_BYTES = 128 << 10;
 
@@ -69,8 +71,8 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
   }
 
   /**
-   * Returns a request for a snapshot with chunks of a size. Sources of 1.3.0 ignore that size if
-   * they write the first marker, and all sources follow the size in that marker.
+   * Returns a request for a snapshot with chunks of a size. All sources follow the size in the
+   * first marker.
    */
   public static ByteString requestWithChunksOf(int bytes) {
     return ByteString.copyFromUtf8("begin bytes=" + bytes);

@@ -19,8 +19,8 @@ import io.picsou.etcd.replication.snapshot.SnapshotMarkerStore.State;
  *   <li>The name has an owner. The newcomer must have the recorded settings, unless it is the
  *       owner's successor: it has the same connector name and base revision, and nobody reads the
  *       log any more.
- *   <li>The name has no owner, because an older release reads the log. The newcomer must match the
- *       log's snapshot marker, and requests one if there is none.
+ *   <li>The name has no owner, because an older release has begun the log. The newcomer must match
+ *       the log's snapshot marker, and requests one if there is none.
  * </ul>
  *
  * <p>A reader with an offset is never refused. If it belongs to the owner, or if there is no owner,

@@ -19,10 +19,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The {@link HistoryGate} decides, from what the reader's watch has shown and from the position
  * that the {@link RaftRecorder} has stored. The guard records a restore in the cluster, by writing
- * {@code restored} to the log's snapshot marker. This also stops the other replicas, including
- * those of older releases. A wiped cluster needs no record, because it lacks the log's keys
- * altogether. The only restore that a snapshot may follow is one that a {@link RestoreVote}
- * accepts.
+ * {@code restored} to the log's snapshot marker. This also stops the other replicas. A wiped
+ * cluster needs no record, because it lacks the log's keys altogether. The only restore that a
+ * snapshot may follow is one that a {@link RestoreVote} accepts.
  *
  * <p>With {@code etcd.on.restore=snapshot}, no check fails, and {@code restored} requests a
  * snapshot like any other value that is not a marker. Not thread-safe.

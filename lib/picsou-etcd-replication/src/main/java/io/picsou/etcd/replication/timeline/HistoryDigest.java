@@ -21,8 +21,7 @@ public final class HistoryDigest {
 
   /**
    * Stands for the history of a cluster that has no anchor, such as one that was rebuilt. A standby
-   * that has seen an anchor refuses it, whereas it must accept entries without any digest from
-   * older sources.
+   * that has seen an anchor refuses it, whereas it must accept entries without any digest.
    */
   static final int NO_ANCHOR = 0;
 

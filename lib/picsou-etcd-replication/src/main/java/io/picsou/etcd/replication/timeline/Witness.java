@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
  * revision in between must agree. That holds however old the witness is. Immutable.
  *
  * <p>The stored form is {@code READ_AT:0:CHECKSUM:CREATED:MODIFIED:KEY}. The witnesses of 1.4.0
- * lack the revision at which they were read, and have a mod revision as their second number. With
- * the 0, each release ignores those of the other.
+ * lack the revision at which they were read, and have a mod revision as their second number. The 0
+ * tells the two forms apart.
  */
 record Witness(ByteString key, long created, long modified, long readAt, int checksum) {
   private static final Pattern FORMAT =

@@ -1,6 +1,6 @@
 package io.picsou.standby.pair.check;
 
-import io.picsou.common.settings.OwnCertificate;
+import io.picsou.common.tls.OwnCertificate;
 import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.ConnectorRole;

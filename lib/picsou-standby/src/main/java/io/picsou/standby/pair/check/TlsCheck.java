@@ -3,7 +3,7 @@ package io.picsou.standby.pair.check;
 import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SINK;
 import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SOURCE;
 
-import io.picsou.common.settings.OwnCertificate;
+import io.picsou.common.tls.OwnCertificate;
 import io.picsou.common.tls.TlsLoader;
 import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.standby.pair.model.ConnectorRole;

@@ -28,11 +28,24 @@ public final class LogNames {
   private final PairSession session;
   private final Set<PairSide> unreadable = new HashSet<>();
 
-  /** The result of {@link #forStart}, until its name is reserved. */
-  private PairLink starting;
+  /**
+   * The state of the name that {@link #forStart} has chosen. {@link #reserve} and {@link #confirm}
+   * turn KEPT into SETTLED, and FREE into TAKEN.
+   */
+  private enum State {
+    /** There is nothing to check. */
+    SETTLED,
+    /** The pair has used the name before, and no other log may have it too. */
+    KEPT,
+    /** No log had the name, but another one may still take it. */
+    FREE,
+    TAKEN
+  }
 
-  /** Whether that name was chosen because it was free. */
-  private boolean wasFree;
+  private record Choice(PairLink link, State state) {}
+
+  /** Its link is null until a name is chosen. */
+  private Choice choice = new Choice(null, State.SETTLED);
 
   LogNames(PairSession session) {
     this.session = session;
@@ -62,35 +75,37 @@ public final class LogNames {
    * @param replace whether a new copy is made in any case
    */
   public PairLink forStart(PairLink given, boolean replace) throws InterruptedException {
-    return choose(given, replace, /* asksWorkers= */ true);
+    choice = choose(given, replace, /* asksWorkers= */ true);
+    return choice.link();
   }
 
   /** Like {@link #forStart}, for the log that a planned switch begins. */
   PairLink forReversal(PairLink given, boolean asksWorkers) throws InterruptedException {
-    return choose(given, /* replace= */ false, asksWorkers);
+    choice = choose(given, /* replace= */ false, asksWorkers);
+    return choice.link();
   }
 
-  private PairLink choose(PairLink given, boolean replace, boolean asksWorkers)
+  private Choice choose(PairLink given, boolean replace, boolean asksWorkers)
       throws InterruptedException {
     PairSide from = given.from();
     PairLink link = withAppliedLog(given, given.to(), from);
     LogNameStore.Applied applied = applied(link, from, link.to());
-    wasFree = false;
+
     boolean isDeclared = link.pair().isDeclared();
     if (applied != null
         && ((applied.promoting() && !isDeclared) || !(applied.fenced() || replace))) {
-      starting = link.withLog(from, applied.log());
-      return starting;
+      return new Choice(link.withLog(from, applied.log()), State.KEPT);
     }
     String registered = asksWorkers ? registeredName(link) : "";
     String previous = registered.isEmpty() && applied != null ? applied.log() : registered;
-    starting = previous.isEmpty() ? link : link.withLog(from, previous);
+    PairLink former = previous.isEmpty() ? link : link.withLog(from, previous);
     // After a fence, the promotion must depend on nothing but etcd, so any former name may be in
     // use.
     Set<String> inUse = asksWorkers ? inUse(link) : Set.of();
-    wasFree = previous.isEmpty() || inUse.contains(previous) || (isDeclared && !asksWorkers);
+    boolean isUnusable =
+        previous.isEmpty() || inUse.contains(previous) || (isDeclared && !asksWorkers);
     try {
-      boolean needsName = unreadable.isEmpty() && (wasFree || !isOwn(starting));
+      boolean needsName = unreadable.isEmpty() && (isUnusable || !isOwn(former));
       if (needsName || (unreadable.isEmpty() && isDeclared)) {
         LogNameStore names = store(link, from);
         String to = link.to().name();
@@ -98,15 +113,14 @@ public final class LogNames {
             names
                 .begunFor(link.name(ConnectorRole.ETCD_SOURCE), from.name(), to)
                 .filter(log -> !inUse.contains(log));
-        wasFree = needsName && begun.isEmpty();
-        starting =
-            link.withLog(
-                from, wasFree ? names.firstFree(from.name(), to, inUse) : begun.orElse(previous));
+        return needsName && begun.isEmpty()
+            ? new Choice(link.withLog(from, names.firstFree(from.name(), to, inUse)), State.FREE)
+            : new Choice(link.withLog(from, begun.orElse(previous)), State.KEPT);
       }
     } catch (RsmException e) {
       recordFailure(from, e);
     }
-    return starting;
+    return new Choice(former, isUnusable ? State.FREE : State.KEPT);
   }
 
   /**
@@ -158,28 +172,28 @@ public final class LogNames {
 
   /** Returns whether {@link #forStart} has chosen a name that no log had. */
   boolean wasFree() {
-    return wasFree;
+    return choice.state() == State.FREE || choice.state() == State.TAKEN;
   }
 
   private void requireName(boolean reserves) throws InterruptedException {
-    PairLink link = starting;
-    if (link == null) {
+    if (choice.state() == State.SETTLED || choice.state() == State.TAKEN) {
       return;
     }
+    PairLink link = choice.link();
     String from = link.from().name();
     LogNameStore names = store(link, link.from());
-    if (wasFree && !(reserves ? names.reserve(link.log()) : names.isFree(link.log()))) {
+    if (wasFree() && !(reserves ? names.reserve(link.log()) : names.isFree(link.log()))) {
       throw RsmException.fatal(
           "Another log of %s has just taken the name %s. Repeat this command."
               .formatted(from, link.log()));
     }
-    if (!wasFree && !isOwn(link)) {
+    if (!wasFree() && !isOwn(link)) {
       throw RsmException.fatal(
           ("%s needs a new copy, but another log of %s has the name %s too. To make that copy under"
                   + " a new name, run: picsou connect start %s %2$s %1$s --replace")
               .formatted(link.to().name(), from, link.log(), link.pair().argument()));
     }
-    starting = null;
+    choice = new Choice(link, wasFree() ? State.TAKEN : State.SETTLED);
   }
 
   private boolean isOwn(PairLink link) throws InterruptedException {

@@ -1,7 +1,7 @@
 package io.picsou.standby.pair.model;
 
 import io.picsou.common.settings.HostPorts;
-import io.picsou.common.settings.PemFile;
+import io.picsou.common.tls.PemFile;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.standby.failover.ClusterAccess;

@@ -1,7 +1,7 @@
 package io.picsou.standby.pair.rest;
 
-import io.picsou.common.settings.OwnCertificate;
-import io.picsou.common.settings.PemFile;
+import io.picsou.common.tls.OwnCertificate;
+import io.picsou.common.tls.PemFile;
 import io.picsou.runner.InvalidConfigurationException;
 import java.io.IOException;
 import java.io.InputStream;

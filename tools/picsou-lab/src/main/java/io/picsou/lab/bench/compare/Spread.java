@@ -1,6 +1,6 @@
 package io.picsou.lab.bench.compare;
 
-import java.util.Collection;
+import com.google.common.math.Quantiles;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -21,15 +21,7 @@ public record Spread(double median, double min, double max) {
     if (sorted.isEmpty()) {
       throw new IllegalArgumentException("no values");
     }
-    return new Spread(median(sorted), sorted.get(0), sorted.get(sorted.size() - 1));
-  }
-
-  /** Returns the middle value, or the mean of the two middle values. */
-  static double median(Collection<Double> values) {
-    List<Double> sorted = values.stream().sorted().toList();
-    int half = sorted.size() / 2;
-    return sorted.size() % 2 == 1
-        ? sorted.get(half)
-        : (sorted.get(half - 1) + sorted.get(half)) / 2;
+    return new Spread(
+        Quantiles.median().compute(sorted), sorted.get(0), sorted.get(sorted.size() - 1));
   }
 }

@@ -1,5 +1,6 @@
 package io.picsou.lab.bench.compare;
 
+import com.google.common.math.Quantiles;
 import io.picsou.lab.bench.compare.CompareResult.Summary;
 import io.picsou.lab.bench.compare.CompareResult.SystemResult;
 import io.picsou.lab.bench.compare.RoundResult.Wire;
@@ -53,7 +54,7 @@ final class Summaries {
   }
 
   private static double median(List<RoundResult> measured, ToDoubleFunction<RoundResult> metric) {
-    return Spread.median(measured.stream().map(metric::applyAsDouble).toList());
+    return Quantiles.median().compute(measured.stream().map(metric::applyAsDouble).toList());
   }
 
   private static Spread spreadOrNull(

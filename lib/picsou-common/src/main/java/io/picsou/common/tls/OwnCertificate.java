@@ -1,4 +1,4 @@
-package io.picsou.common.settings;
+package io.picsou.common.tls;
 
 import java.security.PrivateKey;
 import java.security.cert.X509Certificate;

@@ -1,4 +1,4 @@
-package io.picsou.common.settings;
+package io.picsou.common.tls;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,4 +1,4 @@
-package io.picsou.common.settings;
+package io.picsou.common.tls;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;

@@ -1,4 +1,4 @@
-package io.picsou.connect.source.inspection;
+package io.picsou.connect.source.monitor;
 
 import java.util.Arrays;
 import java.util.stream.Stream;
@@ -7,6 +7,11 @@ import org.apache.kafka.clients.producer.KafkaProducer;
 /**
  * The worker's thread that polls a task and sends its records. Without inspection, this class holds
  * no reference to the thread, and all of its questions have the answer false. Thread-safe.
+ *
+ * <p>The worker's producer waits for a missing partition, and retries an oversized batch, without a
+ * time limit. The worker does not poll meanwhile, so the task cannot throw, and the REST API
+ * reports it as RUNNING. Reading the thread's stack and interrupting it is the only way to fail the
+ * task.
  */
 public final class WorkerThread {
   private final boolean inspection;

@@ -1,4 +1,4 @@
-package io.picsou.log;
+package io.picsou.common;
 
 import java.time.Duration;
 import java.util.concurrent.ThreadLocalRandom;

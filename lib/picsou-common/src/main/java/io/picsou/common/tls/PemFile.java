@@ -1,6 +1,5 @@
-package io.picsou.common.settings;
+package io.picsou.common.tls;
 
-import io.picsou.common.tls.TlsSource;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.security.PrivateKey;
