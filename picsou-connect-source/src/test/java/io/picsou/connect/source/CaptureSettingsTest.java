@@ -44,8 +44,6 @@ class CaptureSettingsTest {
               "a/b/x/",
               "etcd.exclude.keys",
               "a/b/%FF",
-              "key.converter",
-              "JsonConverter",
               "value.converter",
               "org.apache.kafka.connect.json.JsonConverter"));
   private StoredOffsets offsets = new StoredOffsets();
@@ -87,6 +85,7 @@ class CaptureSettingsTest {
     "etcd.include.prefixes, a/b/c/"
   })
   void aHarmfulChangeIsRefusedUntilItIsUndone(String name, String value) {
+    settings.put("key.converter", "JsonConverter");
     run();
     String old = settings.put(name, value);
     assertThatThrownBy(this::run).hasMessageContainingAll("because " + name, "delete its offsets");
@@ -286,6 +285,7 @@ class CaptureSettingsTest {
     "value.format, value.converter"
   })
   void bytesNeedAConverterThatSupportsThem(String format, String converter) {
+    settings.put("key.converter", "JsonConverter");
     settings.put(format, "bytes");
     settings.put(converter, "org.apache.kafka.connect.storage.StringConverter");
     assertThatThrownBy(this::run).hasMessageContainingAll(format, "Set " + converter);

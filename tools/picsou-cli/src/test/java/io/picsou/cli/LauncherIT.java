@@ -178,6 +178,8 @@ class LauncherIT {
     Map<String, String> environment = new HashMap<>(fakeJava("17"));
     environment.put("PATH", tools + File.pathSeparator + System.getenv("PATH"));
     Path script = root.resolve("picsou");
+    Files.writeString(
+        Files.createDirectories(root.resolve("tools/picsou-lab/target")).resolve("class-path"), "");
 
     environment.put("STATUS", "130");
     assertThat(launch(script, environment, "shim", "brokers").exitCode()).isEqualTo(1);

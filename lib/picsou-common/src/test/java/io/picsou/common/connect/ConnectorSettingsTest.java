@@ -22,9 +22,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class ConnectorSettingsTest {
   private static final Map<String, ConfigDef.Type> TYPES =
       Map.of(
-          "topics", ConfigDef.Type.LIST,
-          "errors.tolerance", ConfigDef.Type.STRING,
-          "value.converter", ConfigDef.Type.CLASS);
+          "key.converter",
+          ConfigDef.Type.CLASS,
+          "topics",
+          ConfigDef.Type.LIST,
+          "errors.tolerance",
+          ConfigDef.Type.STRING,
+          "value.converter",
+          ConfigDef.Type.CLASS);
 
   private static final ConnectorSettings SETTINGS =
       ConnectorSettings.of(
@@ -134,7 +139,7 @@ class ConnectorSettingsTest {
             "topic.creation.default.partitions");
     Map<String, String> settings =
         new HashMap<>(keys.stream().collect(Collectors.toMap(key -> key, key -> "x")));
-    settings.put("topic", "log");
+    settings.putAll(with());
 
     assertThat(errors(settings)).isEmpty();
     assertThat(SETTINGS.parse(settings)).isNotNull();
@@ -143,7 +148,7 @@ class ConnectorSettingsTest {
   @Test
   void reportsAllErrorsAtTheirKeys() {
     Map<String, String> settings =
-        Map.of("picsou.low", "9", "picsou.high", "8", "topic", "no/name", "poll.max.byte", "1");
+        with("picsou.low", "9", "picsou.high", "8", "topic", "no/name", "poll.max.byte", "1");
 
     assertThat(errors(settings)).containsOnlyKeys("picsou.high", "topic", "poll.max.bytes");
   }
@@ -175,7 +180,7 @@ class ConnectorSettingsTest {
 
   @Test
   void reportsAMissingKey() {
-    assertThat(errors(Map.of())).containsOnlyKeys("topic");
+    assertThat(errors(Map.of())).containsOnlyKeys("topic", "key.converter", "value.converter");
     assertThatThrownBy(() -> SETTINGS.parse(Map.of())).hasMessageContaining("topic");
   }
 
@@ -188,7 +193,7 @@ class ConnectorSettingsTest {
   void sinkTakesExactlyOneTopic() {
     ConnectorSettings sink = ConnectorSettings.of(RecordSettings.sink(), RsmSettings.sink());
 
-    assertThat(sink.validate(Map.of("topics", "a")).configValues())
+    assertThat(sink.validate(TaskHost.embedded(Map.of("topics", "a"))).configValues())
         .allMatch(value -> value.errorMessages().isEmpty());
     assertThatThrownBy(() -> sink.parse(Map.of("topics", "a,b"))).hasMessageContaining("topics");
     assertThatThrownBy(() -> sink.parse(Map.of("topics.regex", "a.*")))
@@ -209,7 +214,7 @@ class ConnectorSettingsTest {
       assertThat(value.errorMessages()).hasSize(1);
       ConfigDef.convertToString(value.value(), TYPES.get(value.name()));
     }
-    assertThat(wrong).hasSize(2);
+    assertThat(wrong).hasSize(3);
   }
 
   @Test

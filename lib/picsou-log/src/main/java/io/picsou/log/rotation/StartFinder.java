@@ -189,16 +189,20 @@ public final class StartFinder {
     return candidates;
   }
 
-  /** Returns whether no other file shows that the bytes of the offset are more than a header. */
+  /**
+   * Returns whether no other file shows that the bytes of the offset are more than a header.
+   * Offsets up to 1.9.0 have no birth time, so their inode must do.
+   */
   private boolean mayBeOnlyHeader(Listing listing, int index) throws ContinuityException {
     ListedFile file = listing.get(index).file();
     if (recorded.inode() == 0
         || recorded.identifies(file)
+        || (recorded.created() == 0 && file.inode() == recorded.inode())
         || offset.position() >= FileChecksum.WINDOW_BYTES
         || listing.contents().stream().filter(Content::hasLines).count() > 1) {
       return false;
     }
-    boolean hasBirthTimes = recorded.created() != 0 && file.created() != file.modified();
+    boolean hasBirthTimes = file.created() != file.modified();
     boolean mayBeThatFile =
         file.isCompressed() || (file.inode() == recorded.inode() && !hasBirthTimes);
     if (file.isCompressed() && recorded.previousSize() > 0) {
