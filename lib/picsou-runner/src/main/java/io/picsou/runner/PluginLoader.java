@@ -15,15 +15,12 @@ import org.apache.kafka.connect.connector.Connector;
 import org.apache.kafka.connect.connector.Task;
 import org.apache.kafka.connect.sink.SinkConnector;
 import org.apache.kafka.connect.source.SourceConnector;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Creates connectors from connector files. Validation reports all problems together, instead of
  * stopping at the first.
  */
 final class PluginLoader {
-  private static final Logger LOG = LoggerFactory.getLogger(PluginLoader.class);
   private static final String REPLICA_ID = "picsou.replica.id";
 
   /**

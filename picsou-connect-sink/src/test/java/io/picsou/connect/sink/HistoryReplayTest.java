@@ -3,6 +3,7 @@ package io.picsou.connect.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.LONG;
 
+import io.picsou.common.connect.TaskHost;
 import io.picsou.connect.sink.link.HistoryReplay;
 import io.picsou.connect.sink.topic.PartitionConsumer;
 import java.util.HashMap;
@@ -450,6 +451,25 @@ class HistoryReplayTest {
     worker.topic.clear();
     worker.round();
     now.addAndGet(HistoryReplay.TIMEOUT.toNanos());
+
+    worker.round();
+
+    assertThat(worker.seeks).last().isEqualTo(1000L);
+  }
+
+  @Test
+  void withoutAWorkerNewEntriesAreSentWhileTheOldOnesAreSearchedFor() {
+    worker.append(1, 1000);
+    worker.committed = 900;
+    worker.run(task, TaskHost.embedded(PicsouSinkTaskTest.SETTINGS));
+    worker.position = worker.committed;
+    worker.round();
+    sender.requestHistory(300, 310);
+    worker.round();
+    worker.topic.clear();
+    worker.round();
+    assertThat(worker.seeks).last().isNotEqualTo(1000L);
+    now.addAndGet(HistoryReplay.MAX_INTERRUPTION.toNanos());
 
     worker.round();
 

@@ -32,7 +32,7 @@ final class Listing {
   private final long[] bytesAfter;
 
   /** The files that have the same content as another one. */
-  private final Map<Member, Member> copies = new IdentityHashMap<>();
+  private final IdentityHashMap<Member, Member> copies = new IdentityHashMap<>();
 
   Listing(
       Scan scan, RotationSettings settings, Optional<NameTemplate> template, List<Member> members) {

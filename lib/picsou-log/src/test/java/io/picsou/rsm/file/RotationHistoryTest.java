@@ -51,7 +51,7 @@ class RotationHistoryTest {
   @Tag("slow")
   void theSameHoldsForFurtherHistories(@TempDir Path directory) throws Exception {
     runHistories(
-        directory, FIRST + 2 * ROTATORS, Integer.getInteger("picsou.histories", 3 * ROTATORS));
+        directory, FIRST + 2L * ROTATORS, Integer.getInteger("picsou.histories", 3 * ROTATORS));
   }
 
   private static void runHistories(Path directory, long first, int count) throws Exception {
