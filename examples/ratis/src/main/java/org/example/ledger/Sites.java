@@ -128,6 +128,8 @@ record Sites(Path directory, List<String> ports) {
 
   private Path write(String name, String connector, String... settings) throws IOException {
     List<String> lines = new ArrayList<>(List.of("name=" + name, "connector.class=" + connector));
+    lines.add("key.converter=ByteArrayConverter");
+    lines.add("value.converter=ByteArrayConverter");
     lines.addAll(List.of(settings));
     return Files.write(directory.resolve(name + ".properties"), lines);
   }

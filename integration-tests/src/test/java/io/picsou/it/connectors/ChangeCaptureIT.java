@@ -11,6 +11,7 @@ import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.client.Writers;
 import io.picsou.it.fixtures.ConnectProcess;
+import io.picsou.it.fixtures.Converters;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.RepeatedAction;
@@ -245,11 +246,9 @@ class ChangeCaptureIT {
       assertThat(transformed.get(0)).contains("value=blue,", "op=I", "target=etcd." + name);
       assertThat(transformed.get(1)).contains("key=/config/color,", "op=D");
 
-      // The worker's default converters are StringConverter for keys and JsonConverter for values.
       source.keySet().removeIf(setting -> setting.contains(".converter"));
       source.put("key.format", "bytes");
-      on.rest().put("binary", source);
-      assertThat(on.rest().awaitFailure("binary")).contains("because the key.converter in force");
+      assertThat(on.rest().refusal("binary", source)).contains("Set key.converter");
     }
   }
 
@@ -275,7 +274,7 @@ class ChangeCaptureIT {
               Boolean.toString(packed),
               "etcd.endpoints",
               etcd.endpoints());
-      worker.rest().put(name, source);
+      worker.rest().put(name, Converters.named(source));
       worker
           .rest()
           .put(name + "-sink", fileSink(name, file, "io.picsou.connect.source.EtcdEntryConverter"));

@@ -90,7 +90,7 @@ class LinkSnapshotIT {
       worker.delete(log + "-etcd-2");
       write(client);
       client.compact(client.revision());
-      worker.put(log + "-etcd-2", source(log, a, 2));
+      worker.put(log + "-etcd-2", Converters.named(source(log, a, 2)));
       client.put(LAST, "");
 
       await()

@@ -66,7 +66,7 @@ class WorkerDefaultsIT {
 
   /**
    * Follows the steps in docs/troubleshooting.md for replacing a damaged topic. At first the sink
-   * has a transformation that sends every record to the dead letter queue.
+   * has a header converter that sends every record to the dead letter queue.
    */
   private static void assertTheLogCanBeWrittenToANewTopic(
       KafkaProcess kafka, ConnectRest rest, Path log) {
@@ -79,12 +79,8 @@ class WorkerDefaultsIT {
             Map.of(
                 "topics",
                 "log2",
-                "transforms",
-                "field",
-                "transforms.field.type",
-                "org.apache.kafka.connect.transforms.ExtractField$Value",
-                "transforms.field.field",
-                "absent",
+                "header.converter",
+                "org.apache.kafka.connect.converters.IntegerConverter",
                 "errors.tolerance",
                 "all",
                 "errors.deadletterqueue.topic.name",
@@ -94,7 +90,7 @@ class WorkerDefaultsIT {
     rest.put("sink", tolerant);
     assertThat(rest.awaitFailure("sink"))
         .contains("has dropped the records of log2-0 from offset 0");
-    tolerant.keySet().removeIf(key -> key.startsWith("transforms"));
+    tolerant.remove("header.converter");
     rest.put("sink", tolerant);
     await()
         .atMost(Duration.ofSeconds(180))

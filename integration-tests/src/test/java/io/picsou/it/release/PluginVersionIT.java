@@ -54,6 +54,7 @@ class PluginVersionIT {
     settings.put(VERSION, PluginVersion.build().replaceFirst("\\+.*", ""));
     settings.put("file.path", file.toAbsolutePath().toString());
     settings.put("file.format", "lines");
+    settings.put("key.converter", ConverterSettings.BYTE_ARRAY);
     settings.put("value.converter", ConverterSettings.BYTE_ARRAY);
     return settings;
   }
