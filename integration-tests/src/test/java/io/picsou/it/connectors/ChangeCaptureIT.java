@@ -192,7 +192,7 @@ class ChangeCaptureIT {
   @Test
   void otherSinksReadTheChangesOnTheOldestKafka() throws Exception {
     assertThatSinksReadChanges("oldest", worker);
-    connectors.addAll(List.of("etcd-changes", "json", "rows", "iceberg", "binary"));
+    connectors.addAll(List.of("etcd-changes", "json", "rows", "iceberg"));
   }
 
   @Test

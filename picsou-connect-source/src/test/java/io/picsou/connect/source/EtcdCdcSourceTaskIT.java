@@ -247,6 +247,7 @@ class EtcdCdcSourceTaskIT {
     }
 
     settings.put("value.format", "bytes");
+    settings.put("value.converter", "JsonConverter");
     assertThatThrownBy(() -> read(first, 1)).hasMessageContaining("value.format has changed");
     assertThat(field(read(null, 2).get(1), "after").getBytes("value")).containsExactly(0xff);
   }

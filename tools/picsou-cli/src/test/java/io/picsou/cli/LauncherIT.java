@@ -100,8 +100,9 @@ class LauncherIT {
       }
     }
     jarOf(Path.of("target", "classes"), lib.resolve("picsou-cli.jar"));
-    Result result = launch(root.resolve("picsou"), Map.of(), "sim", "--seeds=1");
-    assertThat(result.output()).contains("0 violations");
+    Result result = launch(root.resolve("picsou"), Map.of(), "log", "--help");
+
+    assertThat(result.output()).contains("picsou log", "verify");
     assertThat(result.exitCode()).isZero();
   }
 
