@@ -1,6 +1,7 @@
 package io.picsou.sim.check;
 
 import io.picsou.core.entry.Frame;
+import io.picsou.core.gc.EntryStore;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
 import java.util.ArrayList;
@@ -32,6 +33,15 @@ final class HeldFrames {
   /** Calls {@code found} once for each distinct frame. */
   static void visit(Object root, Consumer<Frame> found) {
     new HeldFrames(found).inspect(root);
+  }
+
+  /**
+   * Like {@link #visit}, but only for the frames in an {@link EntryStore}, which peers can fetch.
+   */
+  static void visitStored(Object root, Consumer<Frame> found) {
+    HeldFrames all = new HeldFrames(frame -> {});
+    all.inspect(root);
+    all.seen.stream().filter(EntryStore.class::isInstance).forEach(store -> visit(store, found));
   }
 
   private void inspect(Object object) {

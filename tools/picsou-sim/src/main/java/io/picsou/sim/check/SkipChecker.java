@@ -110,7 +110,7 @@ final class SkipChecker extends Checker {
 
   private static boolean holds(ReceiverNode peer, long sequence) {
     AtomicBoolean found = new AtomicBoolean();
-    HeldFrames.visit(
+    HeldFrames.visitStored(
         peer.protocol(),
         frame -> {
           if (frame.first() <= sequence && sequence <= frame.last()) {
