@@ -20,6 +20,9 @@ import java.util.Map;
  * a real etcd reader to a real applier with their settings, without Kafka in between.
  */
 final class FakeLink implements AutoCloseable {
+  /** The line of a pair file that declares that the fake sink reports no end of its topic. */
+  static final String NO_DRAIN_REPORTS = "etcd.drain.reports=false";
+
   private final Map<String, FakeWorkers> sides = new HashMap<>();
   private final Map<String, EtcdOffset> positions = new HashMap<>();
 

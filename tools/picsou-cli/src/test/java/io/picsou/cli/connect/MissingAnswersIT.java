@@ -75,6 +75,7 @@ class MissingAnswersIT {
     Files.write(
         pair,
         List.of(
+            FakeLink.NO_DRAIN_REPORTS,
             "a.etcd.endpoints=" + a.endpoints(),
             "a.workers=" + addresses.of(link.workers("a")),
             "b.etcd.endpoints=" + b.endpoints(),

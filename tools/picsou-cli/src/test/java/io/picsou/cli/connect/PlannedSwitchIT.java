@@ -62,6 +62,7 @@ class PlannedSwitchIT {
         Files.write(
             directory.resolve("pair.properties"),
             List.of(
+                FakeLink.NO_DRAIN_REPORTS,
                 "a.etcd.endpoints=" + a.endpoints(),
                 "a.workers=" + mirror.workers("a").address(),
                 "b.etcd.endpoints=" + b.endpoints(),
