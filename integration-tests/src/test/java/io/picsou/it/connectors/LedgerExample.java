@@ -24,6 +24,7 @@ import java.util.regex.Pattern;
 final class LedgerExample {
   private static final Path PAGE = Path.of("..", "docs", "own-state-machine.md");
   private static final Pattern BLOCK = Pattern.compile("(?s)```(java|properties)\n(.*?)```");
+  private static final String CONVERTER = "org.apache.kafka.connect.converters.ByteArrayConverter";
   private static final int TRANSFER_BYTES = 32;
 
   private final Path directory;
@@ -94,6 +95,8 @@ final class LedgerExample {
       String name, String type, String topicKey, String topic, String address) {
     Map<String, String> settings = new TreeMap<>();
     settings.putAll(Map.of("name", name, "connector.class", type, topicKey, topic));
+    settings.put("key.converter", CONVERTER);
+    settings.put("value.converter", CONVERTER);
     settings.put("picsou.link.id", "ledgers");
     settings.put("picsou.replica.id", "0");
     settings.put("picsou.sending.cluster", "ledger");
