@@ -46,8 +46,8 @@ class SendChecksTest {
   }
 
   @Test
-  void aConverterThatCannotBeProbedSendsNothing() {
-    SendChecks checks = checks(Map.of("value.converter", "SomeAlias"));
+  void aStoredConnectorWithoutAConverterSendsNothing() {
+    SendChecks checks = checks(Map.of("value.converter", "", "transforms", "route", "transforms.route.type", "com.example.Router"));
 
     assertThat(checks.beforeSending(List.of(unchecked(1, null, PAYLOAD)))).isEmpty();
     assertThatThrownBy(checks::throwFailure).hasMessageContainingAll("Entry 1", "value.converter");

@@ -32,11 +32,9 @@ public final class ConverterSettings {
 
   private ConverterSettings() {}
 
-  /**
-   * Whether a converter is known to leave bytes as they are, or a transformation is responsible.
-   */
+  /** Returns whether a converter is known to leave bytes as they are. */
   public static boolean keepsBytes(AbstractConfig config, String key) {
-    return probe(config, key) == Result.KEEPS_BYTES || hasCustomTransformation(config);
+    return probe(config, key) == Result.KEEPS_BYTES;
   }
 
   private static Result probe(AbstractConfig config, String key) {
@@ -69,7 +67,7 @@ public final class ConverterSettings {
    * does not matter for a log whose entries have no keys.
    */
   static void check(AbstractConfig config) {
-    if (probe(config, VALUE) == Result.CHANGES_BYTES && !hasCustomTransformation(config)) {
+    if (probe(config, VALUE) == Result.CHANGES_BYTES) {
       throw new ConfigException(
           VALUE,
           RecordSettings.text(config, VALUE),
@@ -78,15 +76,18 @@ public final class ConverterSettings {
   }
 
   /**
-   * A custom transformation may convert bytes to text and back, which makes a text converter valid.
+   * Rejects the value converter of a source unless it is known to keep bytes, because nothing
+   * detects a damaged payload afterwards.
    */
-  private static boolean hasCustomTransformation(AbstractConfig config) {
-    for (String alias : RecordSettings.text(config, "transforms").split(",")) {
-      String type = RecordSettings.text(config, "transforms." + alias.trim() + ".type").trim();
-      if (type.contains(".") && !type.startsWith("org.apache.kafka.connect.transforms.")) {
-        return true;
-      }
+  static void checkSource(AbstractConfig config) {
+    check(config);
+    String converter = RecordSettings.text(config, VALUE);
+    if (!converter.isBlank() && !keepsBytes(config, VALUE)) {
+      throw new ConfigException(
+          VALUE,
+          converter,
+          "it cannot be loaded to test whether it keeps the bytes of entries: use its full class name, or "
+              + BYTE_ARRAY);
     }
-    return false;
   }
 }

@@ -162,7 +162,7 @@ public final class RecordSettings {
     if (config.getBoolean(CHECK_ZSTD)) {
       checkZstd();
     }
-    ConverterSettings.check(config);
+    ConverterSettings.checkSource(config);
   }
 
   /** Loads the copy of zstd that belongs to Kafka's clients, and not the plugin's own. */

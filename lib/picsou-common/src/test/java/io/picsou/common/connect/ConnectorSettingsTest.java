@@ -235,19 +235,22 @@ class ConnectorSettingsTest {
   }
 
   @Test
-  void acceptsConvertersThatAreNotKnownToChangeBytes() {
-    assertThat(errors(with("value.converter", "com.example.StringConverter"))).isEmpty();
+  void acceptsAnyKeyConverter() {
     assertThat(errors(with("key.converter", "StringConverter"))).isEmpty();
-    assertThat(
-            errors(
-                with(
-                    "value.converter",
-                    "StringConverter",
-                    "transforms",
-                    "x, y",
-                    "transforms.y.type",
-                    "com.example.BytesToText")))
-        .isEmpty();
+  }
+
+  @Test
+  void aSourceRefusesAValueConverterThatItCannotTest() {
+    assertThat(errors(with("value.converter", "SomeAlias"))).containsOnlyKeys("value.converter");
+  }
+
+  /** The topic would get the address of each array, and no checksum would reveal that. */
+  @Test
+  void aCustomTransformationDoesNotExcuseATextConverter() {
+    Map<String, String> settings =
+        with("value.converter", "StringConverter", "transforms", "route", "transforms.route.type", "com.example.Router");
+
+    assertThat(errors(settings)).containsOnlyKeys("value.converter");
   }
 
   @ParameterizedTest
