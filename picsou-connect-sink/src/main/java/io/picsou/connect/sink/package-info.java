@@ -12,6 +12,5 @@
  * module's README names the writer of each connector.
  *
  * <p>Connect clusters store the names of the connector and task classes, so these must not change.
- * The helpers are in the packages below {@code internal}.
  */
 package io.picsou.connect.sink;

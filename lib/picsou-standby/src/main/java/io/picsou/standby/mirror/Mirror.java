@@ -71,11 +71,6 @@ public final class Mirror implements AutoCloseable {
    * @param log receives the messages for the operator
    * @throws org.apache.kafka.common.config.ConfigException naming the setting that is wrong
    */
-  public Mirror(MirrorSettings settings, BooleanSupplier stop, Consumer<String> log) {
-    this(settings, MirrorOptions.DEFAULT, stop, log);
-  }
-
-  /** As the other constructor, with the further options of the command. */
   public Mirror(
       MirrorSettings settings, MirrorOptions options, BooleanSupplier stop, Consumer<String> log) {
     settings.check();

@@ -9,7 +9,4 @@ import java.nio.file.Path;
  * @param discardedEpoch the epoch of a promoted target that it may overwrite; 0 for none
  * @param catchUpOnly whether it must fail instead of beginning a new copy
  */
-public record MirrorOptions(Path rescueDirectory, long discardedEpoch, boolean catchUpOnly) {
-  /** Saves keys in the working directory, and never overwrites a promoted cluster. */
-  public static final MirrorOptions DEFAULT = new MirrorOptions(Path.of(""), 0, false);
-}
+public record MirrorOptions(Path rescueDirectory, long discardedEpoch, boolean catchUpOnly) {}

@@ -47,7 +47,7 @@ final class Pair implements AutoCloseable {
   final Map<String, String> targetSettings = new HashMap<>();
 
   private final By by;
-  private final MirrorOptions options;
+  final MirrorOptions options;
   private LogCopy log;
   private AutoCloseable running;
 

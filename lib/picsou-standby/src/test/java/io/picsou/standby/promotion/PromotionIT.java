@@ -308,7 +308,7 @@ class PromotionIT {
           new ClusterAccess(Map.of(EtcdConfig.ENDPOINTS, pair.from.endpoints()), Map.of());
       MirrorSettings settings =
           new MirrorSettings(from, new ClusterAccess(guest, Map.of()), "shop/", "copy/", false);
-      try (Mirror mirror = new Mirror(settings, () -> false, pair.output::add)) {
+      try (Mirror mirror = new Mirror(settings, pair.options, () -> false, pair.output::add)) {
         mirror.run(true);
       }
       KeyIntervals scope = KeyIntervals.ofPrefixes(List.of(ByteString.copyFromUtf8("copy/")));

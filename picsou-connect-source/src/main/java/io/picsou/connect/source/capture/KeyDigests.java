@@ -11,8 +11,7 @@ import java.util.stream.Collectors;
 import org.apache.kafka.connect.source.SourceRecord;
 
 /**
- * Keeps the {@link KeyDigest} of each prefix in the offset of the {@link PrefixList}. Older
- * releases ignore an unknown field there, but reject one in the offset of a prefix. Not
+ * Keeps the {@link KeyDigest} of each prefix in the offset of the {@link PrefixList}. Not
  * thread-safe.
  */
 public final class KeyDigests {

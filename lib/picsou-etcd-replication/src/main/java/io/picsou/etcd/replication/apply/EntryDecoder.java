@@ -101,7 +101,7 @@ public final class EntryDecoder {
 
   /**
    * Returns whether an entry shows that its snapshot will not pause any more: it is the last chunk,
-   * or too large for a paced snapshot. No header says so, because the sources of all releases must
+   * or too large for a paced snapshot. No header says so, because all replicas must
    * make the same entries.
    */
   public static boolean rulesOutPauses(Entry entry) {

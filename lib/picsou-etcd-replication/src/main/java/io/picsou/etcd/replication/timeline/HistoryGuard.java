@@ -22,7 +22,7 @@ import java.util.TreeMap;
  *   checked     is the next one, and follows the same digest   checked
  *   checked     is the next one, and follows another digest    diverged
  *   checked     has a lineage that does not contradict it      checked
- *   checked     has no proof, as without a digest                        unchecked
+ *   checked     has no proof                                   unchecked
  *   checked     any other                                      diverged
  * </pre>
  *

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 
 /**
  * Records in a connector's settings which defaults its Kafka cluster has rejected, so that later
- * commands do not set them again. The plugins of all releases ignore the setting.
+ * commands do not set them again. The plugins ignore the setting.
  */
 final class RejectedDefaults {
   /** Its value lists the names of the settings, in alphabetical order and separated by commas. */
