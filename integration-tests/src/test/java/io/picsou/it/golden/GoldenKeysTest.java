@@ -28,6 +28,7 @@ import io.picsou.etcd.replication.records.RoleRecord.Role;
 import io.picsou.etcd.replication.records.SinkCheckpoint;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.etcd.replication.records.SnapshotMarker;
+import io.picsou.etcd.replication.records.StoredNumber;
 import io.picsou.etcd.replication.snapshot.LogOwner;
 import io.picsou.etcd.replication.snapshot.RestoreGuard;
 import io.picsou.etcd.replication.timeline.Anchor;
@@ -88,7 +89,7 @@ class GoldenKeysTest {
         .containsEntry("seq", SinkCheckpoint.sequence(checkpoint));
     assertThat(Fence.isFence(last(checkpoints))).isTrue();
     assertThat(last(values(release, LOG_TARGET, LOG.state()))).isEqualTo(SinkKeys.COMPLETE);
-    assertThat(SinkKeys.parseRevision(last(values(release, LOG_TARGET, LOG.scanned()))))
+    assertThat(StoredNumber.decodeOr(last(values(release, LOG_TARGET, LOG.scanned())), 0))
         .isPositive();
     assertThat(ForeignKeySet.parse(foreign).contains(bytes("/local/x"))).isTrue();
     assertThat(ForeignKeySet.parse(foreign)).hasToString(foreign);
@@ -180,8 +181,8 @@ class GoldenKeysTest {
   @MethodSource(Golden.SINCE_1_2_0)
   void heartbeatsAreRead(Path release) throws IOException {
     ByteString timeKey = LeaseKeys.of(LOG.checkpoint(), APPLIED).fact(SourceFact.TIME);
-    long written = SourceFact.decode(last(values(release, "link-a", LOG.heartbeat())));
-    long applied = SourceFact.decode(last(values(release, "link-b", timeKey)));
+    long written = StoredNumber.decode(last(values(release, "link-a", LOG.heartbeat())));
+    long applied = StoredNumber.decode(last(values(release, "link-b", timeKey)));
 
     assertThat(last(values(release, "link-a", LOG.ttls())).toStringUtf8())
         .endsWith(" " + Heartbeat.encode(written));
@@ -211,7 +212,7 @@ class GoldenKeysTest {
     String history = last(values(release, "restored", LOG.history())).toStringUtf8();
     assertThat(RaftPosition.parse(history.replace("v1 raft=", "")))
         .isEqualTo(new RaftPosition(2, 517, 515));
-    assertThat(SinkKeys.parseRevision(last(values(release, "restored", LOG.adopted()))))
+    assertThat(StoredNumber.decodeOr(last(values(release, "restored", LOG.adopted())), 0))
         .isEqualTo(Samples.REVISION);
   }
 
@@ -220,13 +221,13 @@ class GoldenKeysTest {
   void theEndOfHeartbeatsAndTheFactsOfASourceAreRead(Path release) throws IOException {
     LeaseKeys target = LeaseKeys.of(LOG.checkpoint(), APPLIED);
 
-    long size = SourceFact.decode(last(values(release, "quiet-a", bytes(APPLIED + "size/a"))));
+    long size = StoredNumber.decode(last(values(release, "quiet-a", bytes(APPLIED + "size/a"))));
 
     assertThat(last(values(release, "quiet-a", LOG.ttls())).toStringUtf8())
         .endsWith(" " + Heartbeat.encode(Heartbeat.OFF));
-    assertThat(SourceFact.decode(last(values(release, "quiet-b", target.fact(SourceFact.TIME)))))
+    assertThat(StoredNumber.decode(last(values(release, "quiet-b", target.fact(SourceFact.TIME)))))
         .isEqualTo(Heartbeat.OFF);
-    assertThat(SourceFact.decode(last(values(release, "quiet-b", target.fact(SourceFact.SIZE)))))
+    assertThat(StoredNumber.decode(last(values(release, "quiet-b", target.fact(SourceFact.SIZE)))))
         .isEqualTo(size);
   }
 
@@ -259,7 +260,7 @@ class GoldenKeysTest {
 
     assertThat(SnapshotMarker.shiftIn(requests.get(0))).isEqualTo(Samples.REVISION);
     assertThat(SnapshotMarker.requestedChunkBytes(requests.get(1))).isEqualTo(Samples.CHUNK_BYTES);
-    assertThat(SourceFact.decode(last(values(release, "proof-a", LOG.snapshotInterval()))))
+    assertThat(StoredNumber.decode(last(values(release, "proof-a", LOG.snapshotInterval()))))
         .isPositive();
   }
 
@@ -368,7 +369,7 @@ class GoldenKeysTest {
     List<StoredRecord> log = StoredRecord.read(release.resolve("etcd.jsonl"));
     ByteString shift = last(values(release, LOG_TARGET, ofSink.fact(SourceFact.SHIFT)));
 
-    assertThat(last(log).offset()).containsEntry("shift", SourceFact.decode(shift));
+    assertThat(last(log).offset()).containsEntry("shift", StoredNumber.decode(shift));
     assertLeaseIsRecorded(release, LOG_TARGET, ofSink);
     assertLeaseIsRecorded(release, NEW_PRIMARY, LeaseKeys.of(MIRROR_CHECKPOINT, APPLIED));
   }

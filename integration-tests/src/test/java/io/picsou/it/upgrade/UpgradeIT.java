@@ -13,7 +13,7 @@ import io.picsou.cli.PicsouProcess;
 import io.picsou.common.local.LocalPorts;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
-import io.picsou.etcd.replication.lease.SourceFact;
+import io.picsou.etcd.replication.records.StoredNumber;
 import io.picsou.it.fixtures.ConnectProcess;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
@@ -333,7 +333,7 @@ class UpgradeIT {
         .atMost(TIMEOUT)
         .until(
             () -> stored(standby, "picsou/applied/!leases/a/source/time"),
-            time -> time.getVersion() > 0 && SourceFact.decode(time.getValue()) >= now);
+            time -> time.getVersion() > 0 && StoredNumber.decode(time.getValue()) >= now);
   }
 
   private static KeyValue stored(EtcdCluster cluster, String key) {

@@ -7,7 +7,7 @@ import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.Etcdctl;
-import io.picsou.etcd.replication.lease.SourceFact;
+import io.picsou.etcd.replication.records.StoredNumber;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -137,7 +137,7 @@ class HeartbeatIT {
   /** Returns the time that the target has stored, or -1 if there is none. */
   private long time() {
     return target.content("picsou/applied/!leases/a/source/time").values().stream()
-        .mapToLong(value -> SourceFact.decode(EtcdClient.bytes(value)))
+        .mapToLong(value -> StoredNumber.decode(EtcdClient.bytes(value)))
         .findAny()
         .orElse(-1);
   }

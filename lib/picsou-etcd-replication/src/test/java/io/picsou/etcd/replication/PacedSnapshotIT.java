@@ -10,10 +10,10 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.Etcdctl;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.replication.history.OwnRevisions;
-import io.picsou.etcd.replication.lease.SourceFact;
 import io.picsou.etcd.replication.readiness.CopyAge;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.etcd.replication.records.SnapshotMarker;
+import io.picsou.etcd.replication.records.StoredNumber;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
@@ -133,7 +133,7 @@ class PacedSnapshotIT {
     long began =
         await()
             .until(
-                () -> SourceFact.decode(source.get("picsou/applied/interval/a").getValue()),
+                () -> StoredNumber.decode(source.get("picsou/applied/interval/a").getValue()),
                 each -> each > 1);
     assertThat(Duration.ofMillis(System.currentTimeMillis() - began))
         .isBetween(Duration.ofMinutes(4), Duration.ofMinutes(10));

@@ -11,7 +11,9 @@ import io.picsou.etcd.client.config.SettingValues;
 import io.picsou.etcd.replication.read.EtcdLogReader;
 import io.picsou.etcd.replication.read.EtcdOffset;
 import io.picsou.etcd.replication.read.EtcdReaderOptions;
+import io.picsou.etcd.replication.records.SnapshotMarker;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -87,6 +89,33 @@ class SnapshotIT {
     source.delete("k0008");
     awaitEqual();
     assertThat(copy.starts()).isEqualTo(1);
+  }
+
+  /** Release 1.9.0 has written such a marker in a JVM with the Persian locale, and then failed. */
+  @Test
+  void continuesAfterAMarkerWithLocalDigits() {
+    fill(300, 3_000);
+    compact();
+    copy.start();
+    awaitEqual();
+    String key = "picsou/applied/snapshot/" + LogCopy.LOG;
+    Awaitility.await()
+        .until(() ->
+            SnapshotMarker.find(source.get(key).getValue())
+                .filter(SnapshotMarker::isEnd)
+                .isPresent());
+    copy.close();
+
+    SnapshotMarker last = SnapshotMarker.parse(source.get(key).getValue());
+    String format = "v1 start=%d shift=%d bytes=%d keys=%s from=";
+    source.put(
+        key,
+        String.format(
+            Locale.forLanguageTag("fa-IR"), format, 0, last.shift(), 262_144, last.keys()));
+    source.put("later", "1");
+    copy.start();
+    awaitEqual();
+    Awaitility.await().until(() -> source.get(key).getValue().toStringUtf8().matches("[ -~]+ end"));
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.picsou.etcd.client.keys.Page;
 import io.picsou.etcd.replication.conflict.ForeignKeySet;
 import io.picsou.etcd.replication.lease.LeaseKeys;
 import io.picsou.etcd.replication.records.SinkKeys;
+import io.picsou.etcd.replication.records.StoredNumber;
 import java.util.function.Predicate;
 
 /**
@@ -41,10 +42,10 @@ final class OwnKeys {
     if (!standby.scope().include().isEmpty()) {
       return listed; // The operator has named the replicated keys.
     }
-    long adopted = SinkKeys.parseRevision(get(standby, keys.adopted()).getValue());
+    long adopted = StoredNumber.decodeOr(get(standby, keys.adopted()).getValue(), 0);
     long firstWrite = get(standby, checkpointKey).getCreateRevision();
     KeyValue scanned = get(standby, keys.scanned());
-    long listedUpTo = SinkKeys.parseRevision(scanned.getValue());
+    long listedUpTo = StoredNumber.decodeOr(scanned.getValue(), 0);
     long lastWrite = scanned.getModRevision();
     return listed
         .or(key -> key.created() > adopted && key.revision() < firstWrite)

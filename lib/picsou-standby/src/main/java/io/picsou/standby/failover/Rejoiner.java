@@ -14,6 +14,7 @@ import io.picsou.etcd.replication.lease.LeaseKeys;
 import io.picsou.etcd.replication.lease.SourceFact;
 import io.picsou.etcd.replication.records.LinkId;
 import io.picsou.etcd.replication.records.RoleRecord;
+import io.picsou.etcd.replication.records.StoredNumber;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.planner.ClusterState;
 import io.picsou.standby.planner.Equality;
@@ -237,7 +238,7 @@ final class Rejoiner {
         Requests.deleteRange(new KeyInterval(all.first(), fact)),
         Requests.deleteRange(new KeyInterval(KeyInterval.after(fact), all.end())),
         Requests.put(
-            fact, SourceFact.encode(target.isMirror() ? start.revision() : -baseRevision)));
+            fact, StoredNumber.encode(target.isMirror() ? start.revision() : -baseRevision)));
   }
 
   /** Runs a {@link Step.FinishRejoin}. The link is null for a mirror. */

@@ -5,6 +5,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.keys.KeyText;
 import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.replication.records.FieldWriter;
 import io.picsou.etcd.replication.records.LinkId;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.etcd.replication.snapshot.LogOwner;
@@ -136,7 +137,7 @@ public record RepairStore(Site primary, Site standby, Operator operator, LinkId 
   }
 
   private static ByteString value(String link, String state) {
-    return ByteString.copyFromUtf8("v1 " + link + " " + state);
+    return new FieldWriter().word(link).word(state).value();
   }
 
   private static KeyValue read(Site site, ByteString key) throws InterruptedException {

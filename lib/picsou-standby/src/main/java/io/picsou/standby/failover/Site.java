@@ -14,6 +14,7 @@ import io.picsou.etcd.replication.records.RevisionFloor;
 import io.picsou.etcd.replication.records.Scope;
 import io.picsou.etcd.replication.records.SinkCheckpoint;
 import io.picsou.etcd.replication.records.SinkKeys;
+import io.picsou.etcd.replication.records.StoredNumber;
 import java.util.List;
 
 /**
@@ -151,7 +152,7 @@ public record Site(
     return isMirror()
         ? List.of(
             Requests.put(checkpointKey, checkpoint),
-            Requests.put(scannedKey(), SinkKeys.revision(revision)))
+            Requests.put(scannedKey(), StoredNumber.encode(revision)))
         : sinkOperations(checkpoint, SinkKeys.COMPLETE, link, revision);
   }
 
@@ -167,8 +168,8 @@ public record Site(
         Requests.put(keys.checkpoint(), checkpoint),
         Requests.put(keys.link(), new LinkId(link).value()),
         Requests.put(keys.state(), state),
-        Requests.put(keys.adopted(), SinkKeys.revision(savedRevision)),
-        Requests.put(keys.scanned(), SinkKeys.revision(savedRevision)),
+        Requests.put(keys.adopted(), StoredNumber.encode(savedRevision)),
+        Requests.put(keys.scanned(), StoredNumber.encode(savedRevision)),
         Requests.delete(keys.foreignKeys()));
   }
 }

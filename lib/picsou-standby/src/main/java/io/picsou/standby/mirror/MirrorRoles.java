@@ -9,7 +9,7 @@ import io.picsou.etcd.client.connection.LeaderLease;
 import io.picsou.etcd.client.request.Requests;
 import io.picsou.etcd.client.scan.ProgressListener;
 import io.picsou.etcd.replication.records.MirrorCheckpoint;
-import io.picsou.etcd.replication.records.SinkKeys;
+import io.picsou.etcd.replication.records.StoredNumber;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.failover.ClusterAccess;
 import io.picsou.standby.failover.CopyVerifier;
@@ -141,7 +141,7 @@ final class MirrorRoles implements Replication {
         Requests.put(
             range.stateKeys().checkpoint(),
             ByteString.copyFromUtf8(initialCheckpoint(settings, source, leaderLease).toString())),
-        Requests.put(range.stateKeys().scanned(), SinkKeys.revision(savedRevision)));
+        Requests.put(range.stateKeys().scanned(), StoredNumber.encode(savedRevision)));
   }
 
   @Override

@@ -6,6 +6,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.replication.records.FieldWriter;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.ThreadLocalRandom;
@@ -36,7 +37,8 @@ record LeaseIds(ByteString salt, long revision) {
   static LeaseIds readOrCreate(KvClient etcd, Ownership owner, Standby standby)
       throws InterruptedException {
     TxnRequest.Builder create =
-        Requests.compareAndPut(key(standby), 0, ByteString.copyFromUtf8("v1 " + UUID.randomUUID()));
+        Requests.compareAndPut(
+            key(standby), 0, new FieldWriter().word(UUID.randomUUID().toString()).value());
     owner.commit("beginning to restore leases", List.of(Requests.nested(create)));
     return read(etcd, standby);
   }

@@ -1,9 +1,11 @@
 package io.picsou.standby.promotion;
 
 import com.google.protobuf.ByteString;
+import io.picsou.etcd.replication.records.Field;
+import io.picsou.etcd.replication.records.FieldReader;
+import io.picsou.etcd.replication.records.FieldWriter;
 import java.time.Instant;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.List;
 
 /**
  * What a standby held at the fence, in its stored form {@code v1 fence=7 time=1798345600
@@ -21,10 +23,6 @@ import java.util.regex.Pattern;
  */
 record Manifest(
     long fence, long time, long plainKeys, Long plainSum, Checksum leased, boolean isAttached) {
-  private static final Pattern FORM =
-      Pattern.compile(
-          "v([12]) fence=(\\d{1,18}) time=(\\d{1,18}) plain=(\\d{1,18})(?::([0-9a-f]{1,16}))?"
-              + " leased=(\\d{1,18}):([0-9a-f]{1,16})( attached)?");
 
   Manifest(long fence, long time, Checksum plain, Checksum leased) {
     this(fence, time, plain.keys(), plain.sum(), leased, false);
@@ -49,29 +47,36 @@ record Manifest(
   }
 
   ByteString encode() {
-    return ByteString.copyFromUtf8(
-        "v%s fence=%s time=%s plain=%s leased=%s%s"
-            .formatted(
-                plainSum == null ? 2 : 1,
-                fence,
-                time,
-                plainSum == null ? plainKeys : plain(),
-                leased,
-                isAttached ? " attached" : ""));
+    return new FieldWriter(plainSum == null ? 2 : 1)
+        .number("fence", fence)
+        .number("time", time)
+        .text("plain", plainSum == null ? Long.toString(plainKeys) : plain().toString())
+        .text("leased", leased.toString())
+        .flag("attached", isAttached)
+        .value();
   }
 
   /** Parses a stored value. Returns null if it is not a manifest. */
   static Manifest decode(ByteString value) {
-    Matcher fields = FORM.matcher(value.toStringUtf8());
-    if (!fields.matches() || fields.group(1).equals("2") != (fields.group(5) == null)) {
-      return null;
-    }
-    return new Manifest(
-        Long.parseLong(fields.group(2)),
-        Long.parseLong(fields.group(3)),
-        Long.parseLong(fields.group(4)),
-        fields.group(5) == null ? null : Long.parseUnsignedLong(fields.group(5), 16),
-        new Checksum(Long.parseLong(fields.group(6)), Long.parseUnsignedLong(fields.group(7), 16)),
-        fields.group(8) != null);
+    return FieldReader.find(value, fields -> read(fields, /* hasPlainSum= */ true))
+        .or(() -> FieldReader.find(value, 2, fields -> read(fields, /* hasPlainSum= */ false)))
+        .orElse(null);
+  }
+
+  private static Manifest read(FieldReader fields, boolean hasPlainSum) {
+    long fence = fields.next("fence").number();
+    long time = fields.next("time").number();
+    Field plain = fields.next("plain");
+    Checksum leased = checksum(fields.next("leased"));
+    Manifest manifest =
+        hasPlainSum
+            ? new Manifest(fence, time, checksum(plain), leased)
+            : new Manifest(fence, time, plain.number(), null, leased, false);
+    return fields.flag("attached") ? manifest.attached() : manifest;
+  }
+
+  private static Checksum checksum(Field field) {
+    List<Field> parts = field.parts(2);
+    return new Checksum(parts.get(0).number(), parts.get(1).id());
   }
 }

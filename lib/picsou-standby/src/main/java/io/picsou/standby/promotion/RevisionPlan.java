@@ -5,6 +5,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.replication.lease.SourceFact;
 import io.picsou.etcd.replication.readiness.RevisionGap;
+import io.picsou.etcd.replication.records.StoredNumber;
 import java.util.Locale;
 import java.util.Set;
 
@@ -68,7 +69,7 @@ record RevisionPlan(
   private static Long fact(KvClient etcd, Standby standby, SourceFact fact)
       throws InterruptedException {
     ByteString key = standby.leaseKeys().fact(fact);
-    return SourceFact.decode(etcd.get("reading the source's revision", key, 0).getValue());
+    return StoredNumber.decode(etcd.get("reading the source's revision", key, 0).getValue());
   }
 
   /** Returns the standby's own revision. */

@@ -21,6 +21,7 @@ import io.picsou.etcd.replication.lease.SourceFact;
 import io.picsou.etcd.replication.readiness.StatusPoller;
 import io.picsou.etcd.replication.readiness.Storage;
 import io.picsou.etcd.replication.records.Fence;
+import io.picsou.etcd.replication.records.StoredNumber;
 import io.picsou.rsm.RsmException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -69,7 +70,7 @@ class PromotionChecksIT {
 
   private void recordThatLeasesAreReplicated(Standby standby, SourceFact fact, long value) {
     client.put(
-        standby.leaseKeys().fact(fact).toStringUtf8(), SourceFact.encode(value).toStringUtf8());
+        standby.leaseKeys().fact(fact).toStringUtf8(), StoredNumber.encode(value).toStringUtf8());
   }
 
   private void addGuest(List<String> written, List<String> read) {

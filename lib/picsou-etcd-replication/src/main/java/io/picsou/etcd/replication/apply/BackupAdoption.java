@@ -11,6 +11,7 @@ import io.picsou.etcd.client.keys.ReservedKeys;
 import io.picsou.etcd.client.request.Requests;
 import io.picsou.etcd.replication.records.SinkCheckpoint;
 import io.picsou.etcd.replication.records.SinkKeys;
+import io.picsou.etcd.replication.records.StoredNumber;
 import io.picsou.etcd.replication.write.ChangeSet;
 import io.picsou.etcd.replication.write.CheckpointedWriter;
 import java.util.List;
@@ -95,7 +96,7 @@ public final class BackupAdoption {
         new ChangeSet(),
         List.of(),
         List.of(
-            Requests.put(keys.adopted(), SinkKeys.revision(base)),
+            Requests.put(keys.adopted(), StoredNumber.encode(base)),
             Requests.put(keys.state(), SinkKeys.COMPLETE)));
     return Result.ADOPTED;
   }

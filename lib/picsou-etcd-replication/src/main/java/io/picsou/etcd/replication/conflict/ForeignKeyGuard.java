@@ -14,6 +14,7 @@ import io.picsou.etcd.client.keys.Page;
 import io.picsou.etcd.client.request.Requests;
 import io.picsou.etcd.replication.records.SinkCheckpoint;
 import io.picsou.etcd.replication.records.SinkKeys;
+import io.picsou.etcd.replication.records.StoredNumber;
 import io.picsou.etcd.replication.write.ChangeSet;
 import io.picsou.etcd.replication.write.CheckpointedWriter;
 import io.picsou.etcd.replication.write.CheckpointedWriter.Outcome;
@@ -252,7 +253,7 @@ public final class ForeignKeyGuard {
 
   private ForeignKeySet readStoredSet() throws InterruptedException {
     KeyValue adopted = target.get("reading " + KeyText.of(adoptedKey), adoptedKey, 0);
-    adoptedRevision = SinkKeys.parseRevision(adopted.getValue());
+    adoptedRevision = StoredNumber.decodeOr(adopted.getValue(), 0);
     String name = KeyText.of(setKey);
     KeyValue stored = target.get("reading " + name, setKey, 0);
     try {

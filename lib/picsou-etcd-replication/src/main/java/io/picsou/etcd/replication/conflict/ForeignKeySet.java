@@ -3,13 +3,12 @@ package io.picsou.etcd.replication.conflict;
 import com.google.protobuf.ByteString;
 import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.keys.KeyText;
+import io.picsou.etcd.replication.records.FieldReader;
+import io.picsou.etcd.replication.records.FieldWriter;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * The set of foreign keys in a target. The sink has to store it, because etcd does not record who
@@ -26,7 +25,6 @@ import java.util.stream.Stream;
  * Not thread-safe.
  */
 public final class ForeignKeySet {
-  private static final String VERSION = "v1";
   private static final char KEY = '=';
   private static final char PREFIX = '^';
 
@@ -50,13 +48,13 @@ public final class ForeignKeySet {
    * @throws IllegalArgumentException if the text has any other form
    */
   public static ForeignKeySet parse(String text) {
-    List<String> words = Arrays.asList(text.split(" ", -1));
-    if (!words.get(0).equals(VERSION)) {
-      throw new IllegalArgumentException(
-          "'" + words.get(0) + "' is not a version 1 list of foreign keys");
-    }
+    return FieldReader.parse(ByteString.copyFromUtf8(text), ForeignKeySet::read);
+  }
+
+  private static ForeignKeySet read(FieldReader fields) {
     ForeignKeySet set = new ForeignKeySet();
-    for (String word : words.subList(1, words.size())) {
+    while (fields.hasNext()) {
+      String word = fields.next().text();
       char kind = word.isEmpty() ? ' ' : word.charAt(0);
       if (kind != KEY && kind != PREFIX) {
         throw new IllegalArgumentException("'" + word + "' is not a valid foreign key");
@@ -135,11 +133,9 @@ public final class ForeignKeySet {
 
   @Override
   public String toString() {
-    return Stream.concat(
-            Stream.of(VERSION),
-            Stream.concat(
-                prefixes.stream().map(each -> PREFIX + KeyText.of(each)),
-                keys.stream().map(each -> KEY + KeyText.of(each))))
-        .collect(Collectors.joining(" "));
+    FieldWriter fields = new FieldWriter();
+    prefixes.forEach(each -> fields.word(PREFIX + KeyText.of(each)));
+    keys.forEach(each -> fields.word(KEY + KeyText.of(each)));
+    return fields.toString();
   }
 }

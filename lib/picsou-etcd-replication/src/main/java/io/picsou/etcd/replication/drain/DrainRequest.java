@@ -7,6 +7,7 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.request.Requests;
 import io.picsou.etcd.replication.records.DrainReport;
+import io.picsou.etcd.replication.records.FieldWriter;
 import io.picsou.etcd.replication.records.SinkKeys;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,7 @@ public final class DrainRequest {
 
   /** Returns how each request for a topic begins. A random ID follows. */
   static ByteString prefix(String topic) {
-    return ByteString.copyFromUtf8("v1 topic=" + topic.strip() + " id=");
+    return new FieldWriter().text("topic", topic.strip()).text("id", "").value();
   }
 
   /** Asks the tasks, which makes their earlier reports obsolete. */

@@ -1,7 +1,8 @@
 package io.picsou.etcd.replication.history;
 
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import com.google.protobuf.ByteString;
+import io.picsou.etcd.replication.records.FieldReader;
+import io.picsou.etcd.replication.records.FieldWriter;
 
 /**
  * The evidence by which a mirror recognizes its source's history. It is stored in the target as
@@ -18,10 +19,6 @@ public record MirrorHistory(long newestCreated, RaftPosition raft, boolean stand
 
   public static final MirrorHistory NONE = new MirrorHistory(UNKNOWN, null);
 
-  private static final Pattern FORMAT =
-      Pattern.compile(
-          "v1 lease=([0-9a-f]{1,16}) created=(-1|[0-9]{1,18})(?: raft=(\\S+))?( standby)?");
-
   /** Creates the evidence of a source that is not known to be a standby. */
   public MirrorHistory(long newestCreated, RaftPosition raft) {
     this(newestCreated, raft, false);
@@ -34,21 +31,26 @@ public record MirrorHistory(long newestCreated, RaftPosition raft, boolean stand
    * @param lease the lease in the mirror's checkpoint
    */
   public static MirrorHistory parse(String text, long lease) {
-    Matcher form = FORMAT.matcher(text);
-    if (!form.matches() || Long.parseUnsignedLong(form.group(1), 16) != lease) {
-      return NONE;
-    }
+    return FieldReader.find(
+            ByteString.copyFromUtf8(text),
+            fields -> fields.next("lease").id() == lease ? read(fields) : NONE)
+        .orElse(NONE);
+  }
+
+  private static MirrorHistory read(FieldReader fields) {
     return new MirrorHistory(
-        Long.parseLong(form.group(2)),
-        form.group(3) == null ? null : RaftPosition.parse(form.group(3)),
-        form.group(4) != null);
+        fields.flag("created=" + UNKNOWN) ? UNKNOWN : fields.next("created").number(),
+        fields.hasNext("raft") ? RaftPosition.parse(fields.next("raft").visible()) : null,
+        fields.flag("standby"));
   }
 
   /** Returns the stored form, for a checkpoint with the given lease. */
   public String format(long lease) {
-    return "v1 lease=%x created=%s%s%s"
-        .formatted(
-            lease, newestCreated, raft == null ? "" : " raft=" + raft, standby ? " standby" : "");
+    FieldWriter fields = new FieldWriter().id("lease", lease).number("created", newestCreated);
+    if (raft != null) {
+      fields.text("raft", raft.toString());
+    }
+    return fields.flag("standby", standby).toString();
   }
 
   /** Returns this evidence after the source has created a key, which is now the newest one. */

@@ -6,6 +6,7 @@ import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.keys.KeyIntervals;
+import io.picsou.etcd.replication.records.StoredNumber;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
@@ -134,7 +135,7 @@ public final class LeaseLedger {
       changes.facts.forEach((fact, number) -> {
         Long absent = fact == SourceFact.STANDBY ? Long.valueOf(0) : null;
         if (!number.equals(facts.getOrDefault(fact, absent))) {
-          writes.put(layout.fact(fact), SourceFact.encode(number));
+          writes.put(layout.fact(fact), StoredNumber.encode(number));
         }
       });
       planDeletes(maxDeletes, maxDeleteBytes);

@@ -1,10 +1,8 @@
 package io.picsou.etcd.replication.lease;
 
-import static java.nio.charset.StandardCharsets.ISO_8859_1;
-
 import com.google.protobuf.ByteString;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.picsou.etcd.replication.records.FieldReader;
+import io.picsou.etcd.replication.records.FieldWriter;
 
 /**
  * The stored lease of one key: {@code v1 lease=694d81 created=812}. It is written in the
@@ -14,28 +12,23 @@ import java.util.regex.Pattern;
  *     key's value here, after {@code value=}, so that an interruption cannot lose it
  */
 public record LeaseRecord(KeyLease lease, ByteString savedValue) {
-  private static final int MAX_HEAD_BYTES = 64;
-  private static final Pattern HEAD =
-      Pattern.compile("v1 lease=([0-9a-f]{1,16}) created=([0-9]{1,18})( value=|\\z)");
 
   /** Returns the stored form. */
   public ByteString encode() {
-    String head = "v1 lease=" + Long.toHexString(lease.id()) + " created=" + lease.created();
-    return savedValue == null
-        ? ByteString.copyFromUtf8(head)
-        : ByteString.copyFromUtf8(head + " value=").concat(savedValue);
+    FieldWriter fields =
+        new FieldWriter().id("lease", lease.id()).number("created", lease.created());
+    return savedValue == null ? fields.value() : fields.endWith("value", savedValue);
   }
 
   /** Parses a stored value. Returns null if it is not a valid lease record. */
   public static LeaseRecord decode(ByteString value) {
-    ByteString start = value.substring(0, Math.min(value.size(), MAX_HEAD_BYTES));
-    Matcher head = HEAD.matcher(start.toString(ISO_8859_1));
-    if (!head.lookingAt()) {
-      return null;
-    }
-    KeyLease lease =
-        new KeyLease(Long.parseUnsignedLong(head.group(1), 16), Long.parseLong(head.group(2)));
-    ByteString saved = head.group(3).isEmpty() ? null : value.substring(head.end());
-    return lease.exists() ? new LeaseRecord(lease, saved) : null;
+    return FieldReader.find(value, LeaseRecord::read)
+        .filter(found -> found.lease.exists())
+        .orElse(null);
+  }
+
+  private static LeaseRecord read(FieldReader fields) {
+    KeyLease lease = new KeyLease(fields.next("lease").id(), fields.next("created").number());
+    return new LeaseRecord(lease, fields.hasNext() ? fields.rest("value") : null);
   }
 }

@@ -1,11 +1,9 @@
 package io.picsou.etcd.replication.lease;
 
-import com.google.protobuf.ByteString;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.picsou.etcd.replication.records.StoredNumber;
 
 /**
- * A number that a standby keeps about its source, stored as {@code v1 NUMBER}.
+ * A number that a standby keeps about its source, as a {@link StoredNumber}.
  *
  * <p>A standby is promoted when its source may be lost, and cannot be asked any more. The promotion
  * must still raise the revision above all that clients have seen, and report how old the copy is.
@@ -33,8 +31,6 @@ public enum SourceFact {
    */
   STANDBY;
 
-  private static final Pattern FORM = Pattern.compile("v1 (-?[0-9]{1,18})");
-
   /**
    * Values from this one on are not revisions. A snapshot after a gap renumbers the log with
    * sequence numbers above the current time in microseconds.
@@ -55,16 +51,5 @@ public enum SourceFact {
   /** Returns the meaning of {@link #STANDBY}, which may be null. */
   public static boolean isTrue(Long number) {
     return number != null && number == 1;
-  }
-
-  /** Returns the stored form. It is never a bare number, which would be taken for a checkpoint. */
-  public static ByteString encode(long number) {
-    return ByteString.copyFromUtf8("v1 " + number);
-  }
-
-  /** Parses a stored value. Returns null if it has another format. */
-  public static Long decode(ByteString value) {
-    Matcher form = FORM.matcher(value.toStringUtf8());
-    return form.matches() ? Long.valueOf(form.group(1)) : null;
   }
 }

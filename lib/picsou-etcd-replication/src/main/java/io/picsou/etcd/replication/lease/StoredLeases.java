@@ -5,6 +5,9 @@ import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.keys.KeyIntervals;
 import io.picsou.etcd.client.keys.KeyPages;
 import io.picsou.etcd.client.keys.Page;
+import io.picsou.etcd.replication.records.FieldReader;
+import io.picsou.etcd.replication.records.FieldWriter;
+import io.picsou.etcd.replication.records.StoredNumber;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HexFormat;
@@ -20,8 +23,6 @@ import java.util.TreeMap;
  * thread-safe.
  */
 public final class StoredLeases {
-  private static final String TABLE_VERSION = "v1 ";
-
   /** Reads each page at the then current revision. */
   private static final long CURRENT_REVISION = 0;
 
@@ -76,16 +77,14 @@ public final class StoredLeases {
   }
 
   private boolean tryAddTable(Page.Item item) {
-    String text = item.value().toStringUtf8();
-    if (!KeyInterval.ofPrefix(layout.tables()).contains(item.suffix())
-        || !text.startsWith(TABLE_VERSION)) {
+    if (!KeyInterval.ofPrefix(layout.tables()).contains(item.suffix())) {
       return false;
     }
     try {
       String number = item.suffix().substring(layout.tables().size()).toStringUtf8();
       tables.put(
           HexFormat.fromHexDigitsToLong(number),
-          TtlTable.decode(text.substring(TABLE_VERSION.length())));
+          TtlTable.decode(FieldReader.parse(item.value(), FieldReader::rest).toStringUtf8()));
       return true;
     } catch (IllegalArgumentException e) {
       return false;
@@ -93,7 +92,7 @@ public final class StoredLeases {
   }
 
   private boolean tryAddFact(Page.Item item) {
-    Long number = SourceFact.decode(item.value());
+    Long number = StoredNumber.decode(item.value());
     for (SourceFact fact : SourceFact.values()) {
       if (number != null && item.suffix().equals(layout.fact(fact))) {
         facts.put(fact, number);
@@ -104,7 +103,7 @@ public final class StoredLeases {
   }
 
   static ByteString encodeTable(Map<Long, Long> ttls) {
-    return ByteString.copyFromUtf8(TABLE_VERSION + TtlTable.encode(ttls));
+    return new FieldWriter().word(TtlTable.encode(ttls)).value();
   }
 
   /** Returns the lease records in key order, each under the replicated key that it describes. */

@@ -10,10 +10,10 @@ import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.request.Requests;
 import io.picsou.etcd.replication.lease.Heartbeat;
 import io.picsou.etcd.replication.lease.LeaseSwitch;
-import io.picsou.etcd.replication.lease.SourceFact;
 import io.picsou.etcd.replication.readiness.ChainState;
 import io.picsou.etcd.replication.readiness.PeriodicRequest;
 import io.picsou.etcd.replication.records.SinkKeys;
+import io.picsou.etcd.replication.records.StoredNumber;
 import io.picsou.etcd.replication.timeline.AnchorWriter;
 import java.time.Duration;
 import java.util.function.LongSupplier;
@@ -107,7 +107,7 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
       return;
     }
     KeyValue last = Requests.firstKey(response);
-    Long lastMillis = SourceFact.decode(last.getValue());
+    Long lastMillis = StoredNumber.decode(last.getValue());
     boolean isOn = isOn(etcd);
     carriesAnchors = isOn && intervalMillis <= DEFAULT_INTERVAL.toMillis();
     if (isOn) {
@@ -148,7 +148,7 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
     // If TTLs are published after this read, the worst result is that a replica publishes them
     // again.
     ByteString ttls = etcd.get("reading the TTLs of leases", keys.ttls(), 0).getValue();
-    ByteString time = millis == Heartbeat.OFF ? null : SourceFact.encode(millis);
+    ByteString time = millis == Heartbeat.OFF ? null : StoredNumber.encode(millis);
     TxnRequest.Builder request =
         TxnRequest.newBuilder()
             .addCompare(Requests.writtenAt(keys.heartbeat(), last.getModRevision()))

@@ -13,11 +13,12 @@ import io.picsou.etcd.client.connection.LeaseClient;
 import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.request.Requests;
 import io.picsou.etcd.replication.lease.LeaseHeaders;
-import io.picsou.etcd.replication.lease.SourceFact;
 import io.picsou.etcd.replication.lease.TtlTable;
 import io.picsou.etcd.replication.readiness.StandbyHealth;
 import io.picsou.etcd.replication.readiness.StatusPoller;
+import io.picsou.etcd.replication.records.FieldWriter;
 import io.picsou.etcd.replication.records.SinkKeys;
+import io.picsou.etcd.replication.records.StoredNumber;
 import io.picsou.rsm.RsmException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,7 +87,7 @@ final class SourceMetadataPublisher {
   }
 
   private static ByteString valuePrefix(long revision) {
-    return ByteString.copyFromUtf8("v1 " + HexFormat.of().toHexDigits(revision) + " ");
+    return new FieldWriter().word(HexFormat.of().toHexDigits(revision)).word("").value();
   }
 
   /**
@@ -102,8 +103,8 @@ final class SourceMetadataPublisher {
           headers.add(LeaseHeaders.ttls(table));
         }
       } else if (metadata.getKey().equals(sizeKey)
-          && SourceFact.decode(metadata.getValue()) != null) {
-        headers.add(LeaseHeaders.size(SourceFact.decode(metadata.getValue())));
+          && StoredNumber.decode(metadata.getValue()) != null) {
+        headers.add(LeaseHeaders.size(StoredNumber.decode(metadata.getValue())));
       }
     }
     return headers;
@@ -198,7 +199,7 @@ final class SourceMetadataPublisher {
     if (Math.abs(bytes - reportedBytes) > reportedBytes / 10) {
       source.call(
           "writing the size of the database",
-          Requests.txn(List.of(Requests.put(sizeKey, SourceFact.encode(bytes)))));
+          Requests.txn(List.of(Requests.put(sizeKey, StoredNumber.encode(bytes)))));
       reportedBytes = bytes;
     }
   }

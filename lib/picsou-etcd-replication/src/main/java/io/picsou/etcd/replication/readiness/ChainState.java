@@ -19,6 +19,7 @@ import io.picsou.etcd.replication.records.MirrorKeys;
 import io.picsou.etcd.replication.records.RoleRecord;
 import io.picsou.etcd.replication.records.Scope;
 import io.picsou.etcd.replication.records.SinkKeys;
+import io.picsou.etcd.replication.records.StoredNumber;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -138,7 +139,7 @@ public final class ChainState {
   }
 
   private Long fact(ByteString checkpoint) {
-    return SourceFact.decode(value(factKey(checkpoint)));
+    return StoredNumber.decode(value(factKey(checkpoint)));
   }
 
   private ByteString value(ByteString key) {

@@ -6,6 +6,7 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.replication.lease.Heartbeat;
 import io.picsou.etcd.replication.lease.LeaseKeys;
 import io.picsou.etcd.replication.lease.SourceFact;
+import io.picsou.etcd.replication.records.StoredNumber;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -47,7 +48,7 @@ public final class CopyAge implements AutoCloseable {
 
   /** Returns the time in a value of that key, if it has one. */
   public static Optional<Instant> parse(ByteString value) {
-    return Optional.ofNullable(SourceFact.decode(value))
+    return Optional.ofNullable(StoredNumber.decode(value))
         .filter(millis -> millis > Heartbeat.OFF)
         .map(Instant::ofEpochMilli);
   }

@@ -12,6 +12,7 @@ import io.picsou.etcd.replication.records.PartialEntry;
 import io.picsou.etcd.replication.records.RoleRecord;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.etcd.replication.records.SnapshotMarker;
+import io.picsou.etcd.replication.records.StoredNumber;
 import io.picsou.etcd.replication.snapshot.LogOwner;
 import java.util.HashMap;
 import java.util.List;
@@ -150,7 +151,7 @@ public record SinkPosition(long sequence, long revision, PartialEntry.State stat
     /** Returns the same for connectors that were registered by hand. */
     private long baseRevisionWithoutLink() {
       // A target that was restored from a backup has adopted the keys up to the base revision.
-      long adopted = SinkKeys.parseRevision(find(keys.adopted()).getValue());
+      long adopted = StoredNumber.decodeOr(find(keys.adopted()).getValue(), 0);
       boolean neverHadSnapshot = source.marker() != null && source.marker().getVersion() == 0;
       return adopted == 0 && neverHadSnapshot ? Math.max(1, source.baseRevision()) : adopted;
     }
@@ -190,7 +191,7 @@ public record SinkPosition(long sequence, long revision, PartialEntry.State stat
     }
 
     private Long recordedShift() {
-      return SourceFact.decode(find(shiftKey(keys)).getValue());
+      return StoredNumber.decode(find(shiftKey(keys)).getValue());
     }
 
     private KeyValue find(ByteString key) {

@@ -1,10 +1,7 @@
 package io.picsou.etcd.replication.records;
 
 import com.google.protobuf.ByteString;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * What a sink task has found in one partition since a command asked for a drain. Immutable.
@@ -14,9 +11,6 @@ import java.util.regex.Pattern;
 public record DrainReport(State state, long last) {
   /** The first answer of every task, which shows that it reaches the standby. */
   public static final DrainReport READING = new DrainReport(State.READING, 0);
-
-  private static final Pattern FORM =
-      Pattern.compile("v1 (reading|end|empty|unmeasured) (\\d{1,18})");
 
   /** How much the task knows about the end of its partition. */
   public enum State {
@@ -32,16 +26,13 @@ public record DrainReport(State state, long last) {
 
   /** Parses a stored report. Returns nothing for any other value. */
   public static Optional<DrainReport> parse(ByteString value) {
-    Matcher form = FORM.matcher(value.toStringUtf8());
-    if (!form.matches()) {
-      return Optional.empty();
-    }
-    State state = State.valueOf(form.group(1).toUpperCase(Locale.ROOT));
-    return Optional.of(new DrainReport(state, Long.parseLong(form.group(2))));
+    return FieldReader.find(
+        value,
+        fields -> new DrainReport(fields.next().constant(State.class), fields.next().number()));
   }
 
   /** Returns the stored form. */
   public ByteString value() {
-    return ByteString.copyFromUtf8("v1 " + state.name().toLowerCase(Locale.ROOT) + " " + last);
+    return new FieldWriter().word(FieldWriter.nameOf(state)).word(Long.toString(last)).value();
   }
 }

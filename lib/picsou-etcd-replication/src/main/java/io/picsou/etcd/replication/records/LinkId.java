@@ -18,8 +18,6 @@ import io.picsou.common.settings.GeneratedLinkId;
 public record LinkId(String text, long baseRevision) {
   public static final LinkId UNKNOWN = new LinkId("", 0);
 
-  private static final String VERSION = "v1 ";
-
   public LinkId(String text) {
     this(text, baseRevisionIn(text));
   }
@@ -39,8 +37,8 @@ public record LinkId(String text, long baseRevision) {
       return UNKNOWN;
     }
     if (link.getModRevision() > role.getModRevision()) {
-      String value = link.getValue().toStringUtf8();
-      return value.startsWith(VERSION) ? new LinkId(value.substring(VERSION.length())) : UNKNOWN;
+      return FieldReader.find(link.getValue(), fields -> new LinkId(fields.rest().toStringUtf8()))
+          .orElse(UNKNOWN);
     }
     try {
       return new LinkId(RoleRecord.parse(role.getValue().toStringUtf8()).upstream().link());
@@ -100,6 +98,6 @@ public record LinkId(String text, long baseRevision) {
 
   /** Returns the value of {@link SinkKeys#link}. */
   public ByteString value() {
-    return ByteString.copyFromUtf8(VERSION + text);
+    return new FieldWriter().word(text).value();
   }
 }

@@ -4,8 +4,6 @@ import com.google.protobuf.ByteString;
 import io.picsou.etcd.client.LastRevision;
 import io.picsou.etcd.client.keys.KeyText;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The checkpoint of a mirror, which records the state of the source that the target has reached.
@@ -37,12 +35,6 @@ public record MirrorCheckpoint(
     List<String> from,
     boolean partial,
     boolean restored) {
-  private static final Pattern FORMAT =
-      Pattern.compile(
-          "v1 revision=(?<revision>([0-9]{1,19}):[0-9a-f]{16}) copied=(?<copied>all|<[!-~]*)"
-              + " cluster=(?<cluster>[0-9a-f]{1,16}) prefix=(?<prefix>[!-~]*)"
-              + " lease=(?<lease>[0-9a-f]{1,16}) from=(?<from>[!-~]+)(?<partial> partial)?"
-              + "(?<restored> restored)?");
 
   public MirrorCheckpoint {
     from = List.copyOf(from);
@@ -66,21 +58,25 @@ public record MirrorCheckpoint(
    * @throws IllegalArgumentException if the text has any other form
    */
   public static MirrorCheckpoint parse(String text) {
-    Matcher matcher = FORMAT.matcher(text);
-    if (!matcher.matches() || !LastRevision.isText(matcher.group("revision"))) {
-      throw new IllegalArgumentException("'" + text + "' is not a version 1 checkpoint");
-    }
-    String revision = matcher.group("revision");
-    String copied = matcher.group("copied");
+    return FieldReader.find(ByteString.copyFromUtf8(text), MirrorCheckpoint::read)
+        .orElseThrow(
+            () -> new IllegalArgumentException("'" + text + "' is not a version 1 checkpoint"));
+  }
+
+  private static MirrorCheckpoint read(FieldReader fields) {
+    String revision = fields.next("revision").text();
+    FieldReader.require(LastRevision.isText(revision), "the revision has no digest");
+    String copied = fields.next("copied").text();
+    FieldReader.require(copied.equals("all") || copied.startsWith("<"), "the copy has no end");
     return new MirrorCheckpoint(
         LastRevision.stored(Long.parseLong(revision.substring(0, revision.indexOf(':'))), revision),
         copied.equals("all") ? null : KeyText.parse(copied.substring(1)),
-        matcher.group("cluster"),
-        KeyText.parse(matcher.group("prefix")),
-        Long.parseUnsignedLong(matcher.group("lease"), 16),
-        List.of(matcher.group("from").split(",")),
-        matcher.group("partial") != null,
-        matcher.group("restored") != null);
+        fields.next("cluster").idText(),
+        fields.next("prefix").key(),
+        fields.next("lease").id(),
+        List.of(fields.next("from").visible().split(",")),
+        fields.flag("partial"),
+        fields.flag("restored"));
   }
 
   /** Returns whether all keys have been copied. */
@@ -124,15 +120,15 @@ public record MirrorCheckpoint(
 
   @Override
   public String toString() {
-    return "v1 revision=%s copied=%s cluster=%s prefix=%s lease=%x from=%s%s%s"
-        .formatted(
-            revision,
-            copied == null ? "all" : "<" + KeyText.of(copied),
-            cluster,
-            KeyText.of(prefix),
-            lease,
-            String.join(",", from),
-            partial ? " partial" : "",
-            restored ? " restored" : "");
+    return new FieldWriter()
+        .text("revision", revision.toString())
+        .text("copied", copied == null ? "all" : "<" + KeyText.of(copied))
+        .text("cluster", cluster)
+        .key("prefix", prefix)
+        .id("lease", lease)
+        .text("from", String.join(",", from))
+        .flag("partial", partial)
+        .flag("restored", restored)
+        .toString();
   }
 }

@@ -5,9 +5,6 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.keys.KeyText;
 import io.picsou.rsm.RsmException;
-import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Marks a sink's checkpoint as partial: the target also has some changes of the next entry, which
@@ -28,10 +25,6 @@ import java.util.regex.Pattern;
  * @param state what the state key held before the first step, and holds again after the last
  */
 public record PartialEntry(long sequence, int done, int digest, State state) {
-  private static final Pattern FORMAT =
-      Pattern.compile(
-          "v1 entry=([0-9]{1,18}) done=([0-9]{1,9}) digest=([0-9a-f]{8})"
-              + " state=(complete|incomplete|none)");
 
   /** The values of the state key. */
   public enum State {
@@ -112,26 +105,27 @@ public record PartialEntry(long sequence, int done, int digest, State state) {
    * @throws IllegalArgumentException if the text has any other form
    */
   public static PartialEntry parse(String text) {
-    Matcher matcher = FORMAT.matcher(text);
-    if (!matcher.matches()) {
-      throw new IllegalArgumentException(
-          "'" + text + "' is not a version 1 record of a partial entry");
-    }
+    return FieldReader.find(ByteString.copyFromUtf8(text), PartialEntry::readFields)
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'" + text + "' is not a version 1 record of a partial entry"));
+  }
+
+  private static PartialEntry readFields(FieldReader fields) {
     return new PartialEntry(
-        Long.parseLong(matcher.group(1)),
-        Integer.parseInt(matcher.group(2)),
-        Integer.parseUnsignedInt(matcher.group(3), 16),
-        State.valueOf(matcher.group(4).toUpperCase(Locale.ROOT)));
+        fields.next("entry").number(),
+        fields.next("done").count(),
+        fields.next("digest").checksum(),
+        fields.next("state").constant(State.class));
   }
 
   @Override
   public String toString() {
-    return String.format(
-        Locale.ROOT,
-        "v1 entry=%d done=%d digest=%08x state=%s",
-        sequence,
-        done,
-        digest,
-        state.name().toLowerCase(Locale.ROOT));
+    return new FieldWriter()
+        .number("entry", sequence)
+        .number("done", done)
+        .checksum("digest", digest)
+        .constant("state", state)
+        .toString();
   }
 }

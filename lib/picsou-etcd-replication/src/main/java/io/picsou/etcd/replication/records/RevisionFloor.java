@@ -9,8 +9,6 @@ import io.picsou.etcd.client.keys.KeyIntervals;
 import io.picsou.etcd.client.keys.ReservedKeys;
 import io.picsou.etcd.client.request.Requests;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Records that all keys of a target's range have mod revisions above a floor, as they do if it was
@@ -22,7 +20,6 @@ import java.util.regex.Pattern;
  * @param keys the range. The record does not apply to any other
  */
 public record RevisionFloor(ByteString key, KeyIntervals keys) {
-  private static final Pattern FORM = Pattern.compile("v1 keys=([0-9a-f]{8}) above=(\\d{1,18})");
 
   /** Stores a floor, unless the user may not write its key. */
   public void write(EtcdCaller etcd, long floor) throws InterruptedException {
@@ -36,7 +33,7 @@ public record RevisionFloor(ByteString key, KeyIntervals keys) {
   }
 
   ByteString encode(long floor) {
-    return ByteString.copyFromUtf8("v1 keys=" + keys.digest() + " above=" + floor);
+    return new FieldWriter().text("keys", keys.digest()).number("above", floor).value();
   }
 
   /**
@@ -50,10 +47,11 @@ public record RevisionFloor(ByteString key, KeyIntervals keys) {
   }
 
   long parse(KeyValue stored) {
-    Matcher form = FORM.matcher(stored.getValue().toStringUtf8());
-    long floor =
-        form.matches() && form.group(1).equals(keys.digest()) ? Long.parseLong(form.group(2)) : 0;
-    // A record that is not itself above its floor was copied from another cluster.
-    return floor < stored.getModRevision() ? floor : 0;
+    return FieldReader.find(
+            stored.getValue(),
+            fields -> fields.flag("keys=" + keys.digest()) ? fields.next("above").number() : 0)
+        // A record that is not itself above its floor was copied from another cluster.
+        .filter(floor -> floor < stored.getModRevision())
+        .orElse(0L);
   }
 }

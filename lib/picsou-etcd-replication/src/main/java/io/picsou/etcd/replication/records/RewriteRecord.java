@@ -4,10 +4,6 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.keys.KeyIntervals;
-import io.picsou.etcd.client.keys.KeyText;
-import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Records how far replication has got with writing the old keys of a bumped standby again. It is
@@ -24,10 +20,6 @@ import java.util.regex.Pattern;
  */
 public record RewriteRecord(
     String keys, long floor, State state, long reserve, long done, long foreign, ByteString next) {
-  private static final Pattern FORM =
-      Pattern.compile(
-          "v1 keys=([0-9a-f]{8}) above=(\\d{1,18}) state=(measuring|writing|waiting|finished)"
-              + " reserve=(\\d{1,18}) done=(\\d{1,18}) foreign=(\\d{1,18}) next=(\\S*)");
 
   /** What replication does next. */
   public enum State {
@@ -64,42 +56,37 @@ public record RewriteRecord(
   }
 
   public ByteString encode() {
-    return ByteString.copyFromUtf8(
-        "v1 keys=%s above=%s state=%s reserve=%s done=%s foreign=%s next=%s"
-            .formatted(
-                keys,
-                floor,
-                state.name().toLowerCase(Locale.ROOT),
-                reserve,
-                done,
-                foreign,
-                KeyText.of(next)));
+    return new FieldWriter()
+        .text("keys", keys)
+        .number("above", floor)
+        .constant("state", state)
+        .number("reserve", reserve)
+        .number("done", done)
+        .number("foreign", foreign)
+        .key("next", next)
+        .value();
   }
 
   /** Returns whether a value has the form of a record. */
   public static boolean isRecord(ByteString value) {
-    return FORM.matcher(value.toStringUtf8()).matches();
+    return FieldReader.find(value, RewriteRecord::read).isPresent();
   }
 
   /** Returns null unless the key holds a record that this cluster has written for the range. */
   public static RewriteRecord parse(KeyValue stored, KeyIntervals range) {
-    Matcher form = FORM.matcher(stored.getValue().toStringUtf8());
-    if (!form.matches()
-        || !form.group(1).equals(range.digest())
-        || Long.parseLong(form.group(2)) >= stored.getModRevision()) {
-      return null;
-    }
-    try {
-      return new RewriteRecord(
-          form.group(1),
-          Long.parseLong(form.group(2)),
-          State.valueOf(form.group(3).toUpperCase(Locale.ROOT)),
-          Long.parseLong(form.group(4)),
-          Long.parseLong(form.group(5)),
-          Long.parseLong(form.group(6)),
-          KeyText.parse(form.group(7)));
-    } catch (IllegalArgumentException e) {
-      return null;
-    }
+    return FieldReader.find(stored.getValue(), RewriteRecord::read)
+        .filter(found -> found.keys.equals(range.digest()) && found.floor < stored.getModRevision())
+        .orElse(null);
+  }
+
+  private static RewriteRecord read(FieldReader fields) {
+    return new RewriteRecord(
+        fields.next("keys").digest(),
+        fields.next("above").number(),
+        fields.next("state").constant(State.class),
+        fields.next("reserve").number(),
+        fields.next("done").number(),
+        fields.next("foreign").number(),
+        fields.next("next").key());
   }
 }

@@ -1,13 +1,10 @@
 package io.picsou.etcd.replication.records;
 
 import com.google.protobuf.ByteString;
-import io.picsou.etcd.client.keys.KeyText;
 import io.picsou.etcd.replication.records.Ancestry.Promotion;
-import java.util.ArrayList;
-import java.util.HashMap;
+import io.picsou.etcd.replication.records.FieldReader.Unordered;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 
 /**
  * The role of one key range of a cluster. It is stored in that cluster as one line of {@code
@@ -189,117 +186,99 @@ public record RoleRecord(
    * @throws IllegalArgumentException if the text is not a role record of version 1
    */
   public static RoleRecord parse(String text) {
-    Fields fields = new Fields(text);
+    Unordered fields = FieldReader.parse(ByteString.copyFromUtf8(text), FieldReader::unordered);
+    for (Field word : fields.words()) {
+      FieldReader.require(word.key().toStringUtf8().contains("="), "a field has no value");
+    }
     return new RoleRecord(
-        fields.required("pair"),
-        fields.required("id"),
-        Long.parseLong(fields.required("epoch")),
-        Role.valueOf(fields.required("role").toUpperCase(Locale.ROOT)),
-        new Scope(fields.keys("include"), fields.keys("exclude")),
+        required(fields, "pair"),
+        required(fields, "id"),
+        Long.parseLong(required(fields, "epoch")),
+        Role.valueOf(required(fields, "role").toUpperCase(Locale.ROOT)),
+        new Scope(keys(fields, "include"), keys(fields, "exclude")),
         new Upstream(
-            fields.text("source"),
-            fields.text("source-cluster"),
-            ByteString.copyFrom(fields.keys("source-prefix")),
-            ByteString.copyFrom(fields.keys("checkpoint")),
-            fields.text("link"),
-            fields.number("base")),
+            text(fields, "source"),
+            text(fields, "source-cluster"),
+            fields.first("source-prefix").key(),
+            fields.first("checkpoint").key(),
+            text(fields, "link"),
+            number(fields, "base")),
         new Branch(
-            fields.number("branch"),
-            fields.number("position"),
-            fields.number("promoted-at"),
-            fields.number("incomplete") > 0,
-            fields.number("restored") > 0),
-        fields.number("has-standby") > 0,
-        fields.text("cluster"),
+            number(fields, "branch"),
+            number(fields, "position"),
+            number(fields, "promoted-at"),
+            number(fields, "incomplete") > 0,
+            number(fields, "restored") > 0),
+        number(fields, "has-standby") > 0,
+        text(fields, "cluster"),
         new Ancestry(
-            fields.number("untracked"),
-            fields.promotions("promotion"),
-            fields.promotions("discarded")));
+            number(fields, "untracked"),
+            promotions(fields, "promotion"),
+            promotions(fields, "discarded")));
   }
 
   /** The stored form. Fields that are empty or 0 are omitted. */
   @Override
   public String toString() {
-    StringBuilder text = new StringBuilder("v1");
-    append(text, "pair", pair);
-    append(text, "id", id);
-    text.append(" epoch=").append(epoch).append(" role=").append(role);
-    scope.include().forEach(prefix -> text.append(" include=").append(KeyText.of(prefix)));
-    scope.exclude().forEach(prefix -> text.append(" exclude=").append(KeyText.of(prefix)));
-    append(text, "source", upstream.id());
-    append(text, "source-cluster", upstream.clusterId());
-    append(text, "source-prefix", upstream.prefix());
-    append(text, "checkpoint", upstream.checkpoint());
-    append(text, "link", upstream.link());
-    append(text, "base", upstream.baseRevision());
-    append(text, "branch", branch.revision());
-    append(text, "position", branch.position());
-    append(text, "promoted-at", branch.promotedAt());
-    append(text, "incomplete", branch.incomplete() ? 1 : 0);
-    append(text, "restored", branch.restored() ? 1 : 0);
-    append(text, "has-standby", hasStandby ? 1 : 0);
+    FieldWriter fields = new FieldWriter();
+    append(fields, "pair", pair);
+    append(fields, "id", id);
+    fields.number("epoch", epoch).constant("role", role);
+    scope.include().forEach(prefix -> fields.key("include", prefix));
+    scope.exclude().forEach(prefix -> fields.key("exclude", prefix));
+    append(fields, "source", upstream.id());
+    append(fields, "source-cluster", upstream.clusterId());
+    append(fields, "source-prefix", upstream.prefix());
+    append(fields, "checkpoint", upstream.checkpoint());
+    append(fields, "link", upstream.link());
+    append(fields, "base", upstream.baseRevision());
+    append(fields, "branch", branch.revision());
+    append(fields, "position", branch.position());
+    append(fields, "promoted-at", branch.promotedAt());
+    append(fields, "incomplete", branch.incomplete() ? 1 : 0);
+    append(fields, "restored", branch.restored() ? 1 : 0);
+    append(fields, "has-standby", hasStandby ? 1 : 0);
     if (!clusterId.isEmpty()) {
-      append(text, "cluster", clusterId);
-      append(text, "untracked", ancestry.untracked());
-      ancestry.promotions().forEach(each -> append(text, "promotion", each.toString()));
-      ancestry.discarded().forEach(each -> append(text, "discarded", each.toString()));
+      append(fields, "cluster", clusterId);
+      append(fields, "untracked", ancestry.untracked());
+      ancestry.promotions().forEach(each -> append(fields, "promotion", each.toString()));
+      ancestry.discarded().forEach(each -> append(fields, "discarded", each.toString()));
     }
-    return text.toString();
+    return fields.toString();
   }
 
-  private static void append(StringBuilder text, String name, long value) {
-    append(text, name, value == 0 ? "" : Long.toString(value));
+  private static void append(FieldWriter fields, String name, long value) {
+    append(fields, name, value == 0 ? "" : Long.toString(value));
   }
 
-  private static void append(StringBuilder text, String name, String value) {
-    append(text, name, ByteString.copyFromUtf8(value));
+  private static void append(FieldWriter fields, String name, String value) {
+    append(fields, name, ByteString.copyFromUtf8(value));
   }
 
-  private static void append(StringBuilder text, String name, ByteString value) {
+  private static void append(FieldWriter fields, String name, ByteString value) {
     if (!value.isEmpty()) {
-      text.append(' ').append(name).append('=').append(KeyText.of(value));
+      fields.key(name, value);
     }
   }
 
-  /** The fields of a stored record. A name may occur several times. */
-  private static final class Fields {
-    private final Map<String, List<ByteString>> values = new HashMap<>();
+  private static List<ByteString> keys(Unordered fields, String name) {
+    return fields.all(name).stream().map(Field::key).toList();
+  }
 
-    Fields(String text) {
-      List<String> words = List.of(text.split(" ", -1));
-      if (!words.get(0).equals("v1")) {
-        throw new IllegalArgumentException("it is not a role record of version 1");
-      }
-      for (String word : words.subList(1, words.size())) {
-        String[] field = word.split("=", 2);
-        if (field.length < 2) {
-          throw new IllegalArgumentException("a field has no value");
-        }
-        values.computeIfAbsent(field[0], name -> new ArrayList<>()).add(KeyText.parse(field[1]));
-      }
-    }
+  private static List<Promotion> promotions(Unordered fields, String name) {
+    return keys(fields, name).stream().map(each -> Promotion.parse(each.toStringUtf8())).toList();
+  }
 
-    List<ByteString> keys(String name) {
-      return values.getOrDefault(name, List.of());
-    }
+  private static String text(Unordered fields, String name) {
+    return fields.first(name).key().toStringUtf8();
+  }
 
-    List<Promotion> promotions(String name) {
-      return keys(name).stream().map(each -> Promotion.parse(each.toStringUtf8())).toList();
-    }
+  private static String required(Unordered fields, String name) {
+    FieldReader.require(!text(fields, name).isEmpty(), "the field '" + name + "' is missing");
+    return text(fields, name);
+  }
 
-    String text(String name) {
-      return keys(name).isEmpty() ? "" : keys(name).get(0).toStringUtf8();
-    }
-
-    String required(String name) {
-      if (text(name).isEmpty()) {
-        throw new IllegalArgumentException("the field '" + name + "' is missing");
-      }
-      return text(name);
-    }
-
-    long number(String name) {
-      return text(name).isEmpty() ? 0 : Long.parseLong(text(name));
-    }
+  private static long number(Unordered fields, String name) {
+    return text(fields, name).isEmpty() ? 0 : Long.parseLong(text(fields, name));
   }
 }

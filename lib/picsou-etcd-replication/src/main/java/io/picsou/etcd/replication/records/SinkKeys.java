@@ -3,8 +3,6 @@ package io.picsou.etcd.replication.records;
 import com.google.protobuf.ByteString;
 import io.picsou.etcd.client.keys.ReservedKeys;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The keys in which the connectors of one log keep their state. Immutable.
@@ -21,8 +19,6 @@ public record SinkKeys(String prefix, String log) {
    * being applied.
    */
   public static final ByteString INCOMPLETE = ByteString.copyFromUtf8("v1 incomplete");
-
-  private static final Pattern REVISION = Pattern.compile("v1 (\\d{1,18})");
 
   /** Returns the key that holds the sequence of the last applied entry. */
   public ByteString checkpoint() {
@@ -61,16 +57,16 @@ public record SinkKeys(String prefix, String log) {
   }
 
   /**
-   * Returns the key that holds the adopted {@link #revision} of the target. Keys that were last
-   * written at or before it are treated as replicated, although the sink has not written them.
+   * Returns the key that holds the adopted revision of the target. Keys that were last written at
+   * or before it are treated as replicated, although the sink has not written them.
    */
   public ByteString adopted() {
     return key("adopted/");
   }
 
   /**
-   * Returns the key that holds the {@link #revision} of the target after which the sink looks for
-   * foreign writes.
+   * Returns the key that holds the revision of the target after which the sink looks for foreign
+   * writes.
    */
   public ByteString scanned() {
     return key("begun/");
@@ -212,16 +208,5 @@ public record SinkKeys(String prefix, String log) {
 
   private ByteString key(String kind) {
     return ByteString.copyFromUtf8(prefix + kind + log);
-  }
-
-  /** Returns the stored form of a revision. */
-  public static ByteString revision(long revision) {
-    return ByteString.copyFromUtf8("v1 " + revision);
-  }
-
-  /** Parses a stored revision. Returns 0 for any other value. */
-  public static long parseRevision(ByteString value) {
-    Matcher form = REVISION.matcher(value.toStringUtf8());
-    return form.matches() ? Long.parseLong(form.group(1)) : 0;
   }
 }

@@ -36,11 +36,7 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
   private static final Pattern START = Pattern.compile("v[0-9]{1,9} start=");
 
   private static final int START_BYTES = 20;
-  private static final String FROM = " from=";
-  private static final Pattern FORMAT =
-      Pattern.compile(
-          "v1 start=(?<start>[0-9]{1,19}) shift=(?<shift>-?[0-9]{1,19}) bytes=(?<bytes>[0-9]{1,9})"
-              + " keys=(?<keys>[0-9a-f]{8})(?<end> end)?");
+  private static final int MAX_CHUNK_BYTES = 999_999_999;
 
   /**
    * Requests the snapshot that adds leases to an existing log. Its stored form resembles a marker
@@ -60,7 +56,8 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
   private static final Pattern SIZED_REQUEST = Pattern.compile("begin bytes=([0-9]{1,6})");
 
   private static final Pattern SHIFT =
-      Pattern.compile("(?:begin|v1 start=[0-9]+) shift=([0-9]{1,18})\\b");
+      Pattern.compile(
+          "(?:begin|v1 start=\\d+) shift=(\\d{1,18})\\b", Pattern.UNICODE_CHARACTER_CLASS);
 
   /**
    * Returns a request for a snapshot. It keeps the shift of a renumbered log, whose marker it
@@ -86,7 +83,7 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
 
   /** Returns the shift in a marker or a request if the log was renumbered, and otherwise 0. */
   public static long shiftIn(ByteString value) {
-    Matcher form = SHIFT.matcher(value.toString(ISO_8859_1));
+    Matcher form = SHIFT.matcher(value.toStringUtf8());
     return form.lookingAt() ? Long.parseLong(form.group(1)) : 0;
   }
 
@@ -110,18 +107,11 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
    * @throws IllegalArgumentException if the value is not a version 1 marker
    */
   public static SnapshotMarker parse(ByteString value) {
-    int split = value.toString(ISO_8859_1).indexOf(FROM); // one character for each byte
-    String text = value.substring(0, split < 0 ? value.size() : split).toStringUtf8();
-    Matcher matcher = FORMAT.matcher(text);
-    if (!matcher.matches() || (matcher.group("end") == null) != (split >= 0)) {
-      throw new IllegalArgumentException("'" + text + "' is not a version 1 snapshot marker");
-    }
-    return new SnapshotMarker(
-        Long.parseLong(matcher.group("start")),
-        Long.parseLong(matcher.group("shift")),
-        Integer.parseInt(matcher.group("bytes")),
-        matcher.group("keys"),
-        split < 0 ? null : value.substring(split + FROM.length()));
+    String withoutKey = value.toStringUtf8().split(" from=", 2)[0];
+    return find(value)
+        .orElseThrow(() ->
+            new IllegalArgumentException(
+                "'" + withoutKey + "' is not a version 1 snapshot marker"));
   }
 
   /**
@@ -129,11 +119,16 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
    * version.
    */
   public static Optional<SnapshotMarker> find(ByteString value) {
-    try {
-      return Optional.of(parse(value));
-    } catch (IllegalArgumentException e) {
-      return Optional.empty();
-    }
+    return FieldReader.find(value, SnapshotMarker::read);
+  }
+
+  private static SnapshotMarker read(FieldReader fields) {
+    return new SnapshotMarker(
+        fields.next("start").inAnyDigits(0, Long.MAX_VALUE),
+        fields.next("shift").inAnyDigits(Long.MIN_VALUE, Long.MAX_VALUE),
+        (int) fields.next("bytes").inAnyDigits(0, MAX_CHUNK_BYTES),
+        fields.next("keys").digest(),
+        fields.flag("end") ? null : fields.rest("from"));
   }
 
   /**
@@ -195,9 +190,12 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
 
   /** Returns the stored form. */
   public ByteString value() {
-    String text = "v1 start=%d shift=%d bytes=%d keys=%s".formatted(start, shift, chunkBytes, keys);
-    return isEnd()
-        ? ByteString.copyFromUtf8(text + " end")
-        : ByteString.copyFromUtf8(text + FROM).concat(from);
+    FieldWriter fields =
+        new FieldWriter()
+            .number("start", start)
+            .number("shift", shift)
+            .number("bytes", chunkBytes)
+            .text("keys", keys);
+    return isEnd() ? fields.word("end").value() : fields.endWith("from", from);
   }
 }

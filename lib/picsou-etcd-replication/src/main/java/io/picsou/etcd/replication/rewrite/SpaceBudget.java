@@ -7,7 +7,7 @@ import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.request.Requests;
 import io.picsou.etcd.replication.readiness.Storage;
-import io.picsou.etcd.replication.records.SinkKeys;
+import io.picsou.etcd.replication.records.StoredNumber;
 import java.time.Duration;
 
 /**
@@ -79,7 +79,7 @@ final class SpaceBudget {
     refreshedNanos = System.nanoTime();
     credit = 0;
     KeyValue stored = target.get("reading the size of superseded revisions", key, 0);
-    long bytes = SinkKeys.parseRevision(stored.getValue());
+    long bytes = StoredNumber.decodeOr(stored.getValue(), 0);
     try {
       if (bytes > 0) {
         target.get("checking the compaction", key, stored.getModRevision() - 1);
@@ -110,7 +110,7 @@ final class SpaceBudget {
 
   /** Returns the operation for a transaction that adds this many bytes. */
   RequestOp put(long growth) {
-    return Requests.put(key, SinkKeys.revision(superseded + growth));
+    return Requests.put(key, StoredNumber.encode(superseded + growth));
   }
 
   void onWritten(long growth) {

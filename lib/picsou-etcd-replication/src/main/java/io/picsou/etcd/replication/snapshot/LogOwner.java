@@ -2,9 +2,8 @@ package io.picsou.etcd.replication.snapshot;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
-import io.picsou.etcd.client.keys.KeyText;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.picsou.etcd.replication.records.FieldReader;
+import io.picsou.etcd.replication.records.FieldWriter;
 
 /**
  * Records which connector a log's name belongs to in the source cluster, and the settings that
@@ -23,10 +22,10 @@ import java.util.regex.Pattern;
  */
 public record LogOwner(
     String connector, String keys, long baseRevision, boolean failsOnRestore, boolean shared) {
-  private static final Pattern FORMAT =
-      Pattern.compile(
-          "v1 keys=(?<keys>[0-9a-f]{8}) base=(?<base>[0-9]{1,18}) restore=(?<restore>fail|snapshot)"
-              + " connector=(?<connector>[!-~]*)(?<shared> shared)?");
+  private enum OnRestore {
+    FAIL,
+    SNAPSHOT
+  }
 
   /**
    * Returns the current owner of a log, or null if none is recorded. Deleting the registration key
@@ -44,20 +43,15 @@ public record LogOwner(
 
   /** Parses the stored form. Returns null for any other value. */
   public static LogOwner parse(ByteString value) {
-    Matcher matcher = FORMAT.matcher(value.toStringUtf8());
-    if (!matcher.matches()) {
-      return null;
-    }
-    try {
-      return new LogOwner(
-          KeyText.parse(matcher.group("connector")).toStringUtf8(),
-          matcher.group("keys"),
-          Long.parseLong(matcher.group("base")),
-          matcher.group("restore").equals("fail"),
-          matcher.group("shared") != null);
-    } catch (IllegalArgumentException e) {
-      return null;
-    }
+    return FieldReader.find(value, LogOwner::read).orElse(null);
+  }
+
+  private static LogOwner read(FieldReader fields) {
+    String keys = fields.next("keys").digest();
+    long base = fields.next("base").number();
+    boolean fails = fields.next("restore").constant(OnRestore.class) == OnRestore.FAIL;
+    String connector = fields.next("connector").key().toStringUtf8();
+    return new LogOwner(connector, keys, base, fails, fields.flag("shared"));
   }
 
   LogOwner withShared(boolean isShared) {
@@ -66,13 +60,12 @@ public record LogOwner(
 
   /** Returns the stored form. */
   public ByteString value() {
-    return ByteString.copyFromUtf8(
-        "v1 keys=%s base=%s restore=%s connector=%s%s"
-            .formatted(
-                keys,
-                baseRevision,
-                failsOnRestore ? "fail" : "snapshot",
-                KeyText.of(ByteString.copyFromUtf8(connector)),
-                shared ? " shared" : ""));
+    return new FieldWriter()
+        .text("keys", keys)
+        .number("base", baseRevision)
+        .constant("restore", failsOnRestore ? OnRestore.FAIL : OnRestore.SNAPSHOT)
+        .key("connector", ByteString.copyFromUtf8(connector))
+        .flag("shared", shared)
+        .value();
   }
 }

@@ -9,6 +9,7 @@ import io.picsou.etcd.client.keys.KeyText;
 import io.picsou.etcd.client.keys.ReservedKeys;
 import io.picsou.etcd.client.request.Requests;
 import io.picsou.etcd.replication.history.HeartbeatTrail;
+import io.picsou.etcd.replication.records.FieldWriter;
 import io.picsou.etcd.replication.records.SinkKeys;
 import java.time.Duration;
 import java.util.UUID;
@@ -80,7 +81,7 @@ public final class RestoreVote {
       if (provenRevision == 0) {
         return Result.REJECTED;
       }
-      vote = ByteString.copyFromUtf8("v1 " + UUID.randomUUID());
+      vote = new FieldWriter().word(UUID.randomUUID().toString()).value();
       votedNanos = nowNanos;
       // A request that is repeated after another restore must not vote there.
       KeyValue heartbeat = cluster.get(WHAT, keys.heartbeat(), 0);

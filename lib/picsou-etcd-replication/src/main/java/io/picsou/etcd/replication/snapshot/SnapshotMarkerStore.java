@@ -15,6 +15,8 @@ import io.picsou.etcd.client.keys.ReservedKeys;
 import io.picsou.etcd.client.request.Requests;
 import io.picsou.etcd.replication.history.RaftPosition;
 import io.picsou.etcd.replication.lease.LeaseKeys;
+import io.picsou.etcd.replication.records.FieldReader;
+import io.picsou.etcd.replication.records.FieldWriter;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.etcd.replication.records.SnapshotMarker;
 import io.picsou.rsm.RsmException;
@@ -32,9 +34,6 @@ import org.slf4j.LoggerFactory;
  * conflict with those of the {@link LogOwner}. Not thread-safe.
  */
 public final class SnapshotMarkerStore {
-
-  private static final String HISTORY_FORMAT = "v1 raft=";
-
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotMarkerStore.class);
 
   /** The backoff after a marker could not be written. */
@@ -85,7 +84,7 @@ public final class SnapshotMarkerStore {
   }
 
   static ByteString historyValue(RaftPosition position) {
-    return ByteString.copyFromUtf8(HISTORY_FORMAT + position);
+    return new FieldWriter().text("raft", position.toString()).value();
   }
 
   /**
@@ -126,14 +125,14 @@ public final class SnapshotMarkerStore {
      * @param hasEntries whether entries of this log have been read before
      */
     RaftPosition raftPosition(boolean hasEntries) {
-      String value = history.getValue().toStringUtf8();
       boolean current =
           registration.getVersion() == 0
               ? hasEntries
               : history.getModRevision() >= registration.getCreateRevision();
-      return current && value.startsWith(HISTORY_FORMAT)
-          ? RaftPosition.parse(value.substring(HISTORY_FORMAT.length()))
-          : null;
+      return FieldReader.find(
+              history.getValue(), fields -> RaftPosition.parse(fields.next("raft").text()))
+          .filter(position -> current)
+          .orElse(null);
     }
 
     /** Whether the log was read from this cluster before. */

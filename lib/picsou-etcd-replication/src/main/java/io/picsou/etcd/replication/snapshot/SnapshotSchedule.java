@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.keys.KeyText;
 import io.picsou.etcd.client.request.Requests;
-import io.picsou.etcd.replication.lease.SourceFact;
+import io.picsou.etcd.replication.records.StoredNumber;
 import io.picsou.rsm.RsmException;
 import java.time.Duration;
 import org.slf4j.Logger;
@@ -77,13 +77,13 @@ final class SnapshotSchedule {
    */
   private long share(long lastMarker, long nowMillis) throws InterruptedException {
     KeyValue stored = source.get("reading the key " + KeyText.of(key), key, 0);
-    Long millis = SourceFact.decode(stored.getValue());
+    Long millis = StoredNumber.decode(stored.getValue());
     if (stored.getModRevision() > lastMarker
         && millis != null
         && millis - nowMillis < intervalMillis) {
       return Math.min(millis, nowMillis);
     }
-    ByteString value = ByteString.copyFromUtf8("v1 " + backdate(nowMillis));
+    ByteString value = StoredNumber.encode(backdate(nowMillis));
     source.call(
         "writing the key " + KeyText.of(key),
         Requests.compareAndPut(key, stored.getModRevision(), value).build());

@@ -4,11 +4,9 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.replication.records.FieldReader;
+import io.picsou.etcd.replication.records.FieldWriter;
 import io.picsou.etcd.replication.records.SinkKeys;
-import java.util.HexFormat;
-import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * The history that a standby has, as its sink stores it with each checkpoint. Immutable.
@@ -22,9 +20,6 @@ import java.util.regex.Pattern;
  */
 public record AppliedHistory(
     long revision, int digest, int begun, Timeline timeline, boolean diverged) {
-  private static final Pattern FORMAT =
-      Pattern.compile(
-          "v1 revision=([0-9]{1,18}) digest=([0-9a-f]{8})(?: begun=([0-9a-f]{8}))? timeline=(\\S+)( diverged)?");
 
   AppliedHistory(long revision, int digest, Timeline timeline) {
     this(revision, digest, digest, timeline, false);
@@ -48,29 +43,23 @@ public record AppliedHistory(
 
   /** Returns null for any value other than the stored form. */
   public static AppliedHistory parse(ByteString value) {
-    Matcher form = FORMAT.matcher(value.toStringUtf8());
-    Timeline timeline = form.matches() ? Timeline.parse(form.group(4)) : null;
-    if (timeline == null) {
-      return null;
-    }
-    int digest = HexFormat.fromHexDigits(form.group(2));
-    int begun = form.group(3) == null ? digest : HexFormat.fromHexDigits(form.group(3));
-    return new AppliedHistory(
-        Long.parseLong(form.group(1)), digest, begun, timeline, form.group(5) != null);
+    return FieldReader.find(value, AppliedHistory::readFields).orElse(null);
+  }
+
+  private static AppliedHistory readFields(FieldReader fields) {
+    long revision = fields.next("revision").number();
+    int digest = fields.next("digest").checksum();
+    int begun = fields.hasNext("begun") ? fields.next("begun").checksum() : digest;
+    Timeline timeline = Timeline.of(fields.next("timeline"));
+    return new AppliedHistory(revision, digest, begun, timeline, fields.flag("diverged"));
   }
 
   public ByteString value() {
-    HexFormat hex = HexFormat.of();
-    String partial = begun == digest ? "" : " begun=" + hex.toHexDigits(begun);
-    return ByteString.copyFromUtf8(
-        String.format(
-            Locale.ROOT,
-            "v1 revision=%d digest=%08x%s timeline=%s%s",
-            revision,
-            digest,
-            partial,
-            timeline,
-            diverged ? " diverged" : ""));
+    FieldWriter fields = new FieldWriter().number("revision", revision).checksum("digest", digest);
+    if (begun != digest) {
+      fields.checksum("begun", begun);
+    }
+    return fields.text("timeline", timeline.toString()).flag("diverged", diverged).value();
   }
 
   AppliedHistory withBegun(int next) {

@@ -1,12 +1,11 @@
 package io.picsou.etcd.replication.timeline;
 
-import com.google.common.base.Splitter;
 import com.google.protobuf.ByteString;
 import io.picsou.core.entry.Entry;
-import java.util.ArrayList;
+import io.picsou.etcd.replication.records.Field;
+import io.picsou.etcd.replication.records.FieldReader;
+import io.picsou.etcd.replication.records.FieldWriter;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * What a source cluster knows about its past, even after a compaction. The stored form is {@code v1
@@ -25,10 +24,6 @@ import java.util.regex.Pattern;
 public record Lineage(long revision, List<Timeline> timelines, List<String> witnesses) {
   static final String HEADER = "picsou.lineage";
 
-  private static final Pattern START = Pattern.compile("v1 revision=([0-9]{1,18}) ");
-  private static final String TIMELINE = "timeline=";
-  private static final String WITNESS = "witness=";
-
   Lineage(long revision, List<Timeline> timelines) {
     this(revision, timelines, List.of());
   }
@@ -41,29 +36,22 @@ public record Lineage(long revision, List<Timeline> timelines, List<String> witn
 
   /** Returns null for any value other than the stored form. */
   public static Lineage parse(ByteString value) {
-    String text = value.toStringUtf8();
-    Matcher start = START.matcher(text);
-    if (!start.lookingAt()) {
-      return null;
-    }
-    List<Timeline> timelines = new ArrayList<>();
-    List<String> witnesses = new ArrayList<>();
-    for (String word : Splitter.on(' ').split(text.substring(start.end()))) {
-      if (word.startsWith(TIMELINE)) {
-        timelines.add(Timeline.parse(word.substring(TIMELINE.length())));
-      } else if (word.startsWith(WITNESS)) {
-        witnesses.add(word.substring(WITNESS.length()));
-      }
-    }
-    boolean valid = !timelines.isEmpty() && !timelines.contains(null);
-    return valid ? new Lineage(Long.parseLong(start.group(1)), timelines, witnesses) : null;
+    return FieldReader.find(value, Lineage::read).orElse(null);
+  }
+
+  private static Lineage read(FieldReader fields) {
+    long revision = fields.next("revision").number();
+    FieldReader.Unordered words = fields.unordered();
+    List<Timeline> timelines = words.all("timeline").stream().map(Timeline::of).toList();
+    List<String> witnesses = words.all("witness").stream().map(Field::text).toList();
+    return timelines.isEmpty() ? null : new Lineage(revision, timelines, witnesses);
   }
 
   public ByteString value() {
-    StringBuilder text = new StringBuilder("v1 revision=").append(revision);
-    timelines.forEach(each -> text.append(' ').append(TIMELINE).append(each));
-    witnesses.forEach(each -> text.append(' ').append(WITNESS).append(each));
-    return ByteString.copyFromUtf8(text.toString());
+    FieldWriter fields = new FieldWriter().number("revision", revision);
+    timelines.forEach(each -> fields.text("timeline", each.toString()));
+    witnesses.forEach(each -> fields.text("witness", each));
+    return fields.value();
   }
 
   Timeline current() {

@@ -1,9 +1,8 @@
 package io.picsou.etcd.replication.timeline;
 
-import java.util.HexFormat;
+import io.picsou.etcd.replication.records.Field;
+import java.util.List;
 import java.util.Locale;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A part of a cluster's history in which no source has connected again. A cluster cannot go back in
@@ -23,21 +22,15 @@ public record Timeline(long number, int id, long first, long last, int digest) {
   /** The distance between the first numbers of two clusters. */
   private static final long NUMBERS_PER_CLUSTER = 1_000_000_000;
 
-  private static final Pattern FORMAT =
-      Pattern.compile("([0-9]{1,18}):([0-9a-f]{8}):([0-9]{1,18}):([0-9]{1,18}):([0-9a-f]{8})");
-
-  /** Returns null for any text other than the stored form. */
-  static Timeline parse(String text) {
-    Matcher form = FORMAT.matcher(text);
-    if (!form.matches()) {
-      return null;
-    }
+  /** Reads the stored form, and throws an {@link IllegalArgumentException} for any other text. */
+  static Timeline of(Field field) {
+    List<Field> parts = field.parts(5);
     return new Timeline(
-        Long.parseLong(form.group(1)),
-        HexFormat.fromHexDigits(form.group(2)),
-        Long.parseLong(form.group(3)),
-        Long.parseLong(form.group(4)),
-        HexFormat.fromHexDigits(form.group(5)));
+        parts.get(0).number(),
+        parts.get(1).checksum(),
+        parts.get(2).number(),
+        parts.get(3).number(),
+        parts.get(4).checksum());
   }
 
   /**

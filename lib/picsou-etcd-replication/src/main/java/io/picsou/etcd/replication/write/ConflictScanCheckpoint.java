@@ -7,8 +7,7 @@ import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.keys.KeyText;
 import io.picsou.etcd.client.request.Requests;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import io.picsou.etcd.replication.records.StoredNumber;
 
 /**
  * Stores the target revision up to which a writer had checked for foreign writes when it built its
@@ -20,7 +19,6 @@ import java.util.regex.Pattern;
  * checkpoints from which it could otherwise be derived. Not thread-safe.
  */
 final class ConflictScanCheckpoint {
-  private static final Pattern FORMAT = Pattern.compile("v1 (\\d{1,18})");
 
   private final EtcdCaller target;
   private final ByteString key;
@@ -41,7 +39,7 @@ final class ConflictScanCheckpoint {
    * checkpoint.
    */
   RequestOp put(long revision) {
-    return Requests.put(key, ByteString.copyFromUtf8("v1 " + revision));
+    return Requests.put(key, StoredNumber.encode(revision));
   }
 
   /**
@@ -51,8 +49,7 @@ final class ConflictScanCheckpoint {
     long checkpointRevision = checkpoint.getModRevision();
     if (missingAtRevision != checkpointRevision) {
       KeyValue stored = target.get("reading " + KeyText.of(key), key, 0);
-      Matcher text = FORMAT.matcher(stored.getValue().toStringUtf8());
-      long checkedRevision = text.matches() ? Long.parseLong(text.group(1)) : checkpointRevision;
+      long checkedRevision = StoredNumber.decodeOr(stored.getValue(), checkpointRevision);
       if (stored.getModRevision() == checkpointRevision && checkedRevision < checkpointRevision) {
         return checkedRevision;
       }

@@ -14,6 +14,7 @@ import io.picsou.etcd.replication.lease.LeaseKeys;
 import io.picsou.etcd.replication.lease.SourceFact;
 import io.picsou.etcd.replication.records.LinkId;
 import io.picsou.etcd.replication.records.SinkKeys;
+import io.picsou.etcd.replication.records.StoredNumber;
 import io.picsou.rsm.RsmException;
 import java.util.Collections;
 import java.util.List;
@@ -56,7 +57,7 @@ public record LinkGuard(SinkKeys keys, LinkId link) {
 
   private Long storedShift(EtcdCaller target) throws InterruptedException {
     ByteString key = LeaseKeys.of(keys.checkpoint(), keys.prefix()).fact(SourceFact.SHIFT);
-    return SourceFact.decode(target.get("reading the numbering of the log", key, 0).getValue());
+    return StoredNumber.decode(target.get("reading the numbering of the log", key, 0).getValue());
   }
 
   /** Returns what the transaction that creates the checkpoint must write as well. */
