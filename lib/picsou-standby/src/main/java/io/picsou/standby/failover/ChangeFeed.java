@@ -68,7 +68,7 @@ final class ChangeFeed implements AutoCloseable {
   private ChangeFeed(Site site, Predicate<ByteString> filter, long revision) {
     this.keys = site.replicatedKeys();
     this.rootBytes = site.root().size();
-    this.rewriteKey = site.rewriteKey();
+    this.rewriteKey = site.keys().rewrite();
     this.filter = filter;
     this.revision = revision;
     this.watch = new ClusterWatch(site.config().withFastFailover(), null);

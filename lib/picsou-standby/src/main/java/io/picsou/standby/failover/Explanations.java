@@ -79,7 +79,7 @@ record Explanations(Site source, Site target, Operator operator) {
                   targetName(),
                   KeyText.of(MirrorKeys.ROLES),
                   KeyText.of(SinkKeys.roles(target.config().appliedPrefix())),
-                  KeyText.of(target.recordKey()));
+                  KeyText.of(target.keys().role()));
       case SOURCE_DEMOTED ->
           ("%s is no longer the primary: a switch has moved its clients to another cluster in epoch"
                   + " %d. Make %s a standby of that cluster, and switch from there.%nIf that cluster"

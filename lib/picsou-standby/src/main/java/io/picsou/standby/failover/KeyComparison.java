@@ -11,7 +11,6 @@ import io.picsou.etcd.client.scan.KeyCount;
 import io.picsou.etcd.client.scan.MergeCursor;
 import io.picsou.etcd.client.scan.ProgressListener;
 import io.picsou.etcd.client.scan.ResumingComparison;
-import io.picsou.etcd.replication.lease.LeaseKeys;
 import io.picsou.standby.planner.Baseline;
 import io.picsou.standby.planner.Baseline.Verdict;
 import io.picsou.standby.planner.Deletions;
@@ -169,8 +168,7 @@ final class KeyComparison {
 
   /** Returns whether a key of the other site was last written together with its lease record. */
   private boolean wasDetached(ByteString key, Page.Item item) throws InterruptedException {
-    ByteString record =
-        LeaseKeys.of(other.checkpointKey(), other.config().appliedPrefix()).record(key);
+    ByteString record = other.leaseKeys().record(key);
     return item != null
         && other.etcd().get("reading a lease record", record, 0).getModRevision()
             == item.revision();

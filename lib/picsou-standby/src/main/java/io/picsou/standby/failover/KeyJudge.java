@@ -35,7 +35,7 @@ final class KeyJudge {
    */
   KeyJudge(Site target, ClusterState state, long targetRevision) throws InterruptedException {
     this.target = target;
-    this.leaseKeys = LeaseKeys.of(target.checkpointKey(), target.config().appliedPrefix());
+    this.leaseKeys = target.leaseKeys();
     this.targetRevision = targetRevision;
     this.leasesUpTo = revisionOfLeases(state);
   }
@@ -51,7 +51,7 @@ final class KeyJudge {
     } else if (state.record() != null) {
       revision = state.record().branch().revision();
     }
-    ByteString key = leaseKeys.fact(target.isMirror() ? SourceFact.REVISION : SourceFact.SHIFT);
+    ByteString key = leaseKeys.fact(SourceFact.aboutRevisions(target.checkpointKey()));
     KeyValue fact =
         Requests.ifAllowed(() -> target.etcd().get("reading the source's revision", key, 0));
     return revision > 0 && fact != null && fact.getVersion() > 0 ? revision : Long.MAX_VALUE;

@@ -44,7 +44,7 @@ final class LeaseDetacher implements AutoCloseable {
             target.etcd(),
             target.config(),
             target.checkpointKey(),
-            target.scannedKey(),
+            target.keys().scanned(),
             target.replicatedKeys(),
             TIMEOUT);
   }

@@ -228,11 +228,11 @@ final class Rejoiner {
    * leases are recorded. etcd refuses a transaction that puts a key in a range that it deletes.
    */
   private List<RequestOp> resetLeaseKeys(Replication.Continuation start, long baseRevision) {
-    LeaseKeys keys = LeaseKeys.of(target.checkpointKey(), target.config().appliedPrefix());
+    LeaseKeys keys = target.leaseKeys();
     if (!start.hasLeases()) {
       return List.of(Requests.deletePrefix(keys.prefix()));
     }
-    ByteString fact = keys.fact(target.isMirror() ? SourceFact.REVISION : SourceFact.SHIFT);
+    ByteString fact = keys.fact(SourceFact.aboutRevisions(target.checkpointKey()));
     KeyInterval all = KeyInterval.ofPrefix(keys.prefix());
     return List.of(
         Requests.deleteRange(new KeyInterval(all.first(), fact)),

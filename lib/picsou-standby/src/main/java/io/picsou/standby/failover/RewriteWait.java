@@ -31,7 +31,7 @@ record RewriteWait(Site standby, Operator operator) {
   }
 
   private KeyValue readRecord() throws InterruptedException {
-    return standby.etcd().get("reading the progress of old keys", standby.rewriteKey(), 0);
+    return standby.etcd().get("reading the progress of old keys", standby.keys().rewrite(), 0);
   }
 
   void run(RevisionGap gap) throws InterruptedException {

@@ -141,7 +141,7 @@ final class RoleStore {
     // A fence that no readable record explains was set by replication of the other kind.
     boolean unexplained =
         checkpoints.isEmpty() && (record == null || record.role() == Role.STANDBY);
-    if (readable.stream().noneMatch(site.recordKey()::startsWith)
+    if (readable.stream().noneMatch(site.keys().role()::startsWith)
         || (readable.size() < prefixes.size() && unexplained && isFenced(revision))) {
       access = Access.HIDDEN;
     }
@@ -164,7 +164,8 @@ final class RoleStore {
   }
 
   private boolean concernsSite(StoredRecord stored) {
-    return stored.key().equals(site.recordKey()) || stored.record().scope().overlaps(site.scope());
+    return stored.key().equals(site.keys().role())
+        || stored.record().scope().overlaps(site.scope());
   }
 
   /**
@@ -174,7 +175,7 @@ final class RoleStore {
    */
   private Comparator<StoredRecord> precedence(List<StoredRecord> all) {
     return Comparator.<StoredRecord, Boolean>comparing(
-            each -> each.key().equals(site.recordKey()) && isUnfinished(each, all))
+            each -> each.key().equals(site.keys().role()) && isUnfinished(each, all))
         .thenComparing(each -> each.record().scope().contains(site.scope()))
         .thenComparingLong(each -> each.record().epoch())
         .thenComparing(each -> each.record().scope().isSameAs(site.scope()))
@@ -265,7 +266,7 @@ final class RoleStore {
     TxnRequest.Builder request = TxnRequest.newBuilder().addAllCompare(conditions);
     request
         .addAllCompare(unchanged())
-        .addSuccess(Requests.put(site.recordKey(), ByteString.copyFromUtf8(record.toString())))
+        .addSuccess(Requests.put(site.keys().role(), ByteString.copyFromUtf8(record.toString())))
         .addAllSuccess(operations);
     TxnResponse response = etcd.call("writing the role record", request.build());
     if (response.getSucceeded()) {

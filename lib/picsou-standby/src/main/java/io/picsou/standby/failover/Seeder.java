@@ -103,7 +103,7 @@ record Seeder(
       throws InterruptedException {
     List<RequestOp> operations = new ArrayList<>(checkpointOperations);
     contents.records().stream()
-        .filter(each -> !each.key().equals(target.recordKey()))
+        .filter(each -> !each.key().equals(target.keys().role()))
         .forEach(each -> operations.add(removeFromScope(each)));
     Compare checkpointUnchanged =
         Requests.notWrittenAfter(target.checkpointKey(), contents.state().revision());

@@ -7,6 +7,7 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.keys.KeyIntervals;
 import io.picsou.etcd.client.keys.ReservedKeys;
 import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.replication.lease.LeaseKeys;
 import io.picsou.etcd.replication.records.Fence;
 import io.picsou.etcd.replication.records.LinkId;
 import io.picsou.etcd.replication.records.MirrorKeys;
@@ -14,6 +15,7 @@ import io.picsou.etcd.replication.records.RevisionFloor;
 import io.picsou.etcd.replication.records.Scope;
 import io.picsou.etcd.replication.records.SinkCheckpoint;
 import io.picsou.etcd.replication.records.SinkKeys;
+import io.picsou.etcd.replication.records.StateKeys;
 import io.picsou.etcd.replication.records.StoredNumber;
 import java.util.List;
 
@@ -25,8 +27,7 @@ import java.util.List;
  * @param addresses the addresses of the cluster's members, without URL schemes
  * @param root the key prefix that a mirror replaces with the other cluster's root. It is empty for
  *     connectors
- * @param checkpointKey the key of the checkpoint while this cluster is the standby
- * @param recordKey the key of this cluster's role record
+ * @param keys the keys in which this cluster keeps its role, and its state while it is the standby
  */
 public record Site(
     String name,
@@ -35,22 +36,13 @@ public record Site(
     List<String> addresses,
     Scope scope,
     ByteString root,
-    ByteString checkpointKey,
-    ByteString recordKey) {
+    StateKeys keys) {
 
   /** Returns the site for a cluster that {@code picsou mirror} replicates. */
   public static Site ofMirror(
       String name, EtcdCaller etcd, EtcdConfig config, List<String> addresses, ByteString prefix) {
-    MirrorKeys keys = new MirrorKeys(prefix);
     return new Site(
-        name,
-        etcd,
-        config,
-        addresses,
-        Scope.ofPrefix(prefix),
-        prefix,
-        keys.checkpoint(),
-        keys.role());
+        name, etcd, config, addresses, Scope.ofPrefix(prefix), prefix, new MirrorKeys(prefix));
   }
 
   /**
@@ -66,8 +58,7 @@ public record Site(
       Scope scope,
       String log) {
     SinkKeys keys = new SinkKeys(config.appliedPrefix(), log);
-    return new Site(
-        name, etcd, config, addresses, scope, ByteString.EMPTY, keys.checkpoint(), keys.role());
+    return new Site(name, etcd, config, addresses, scope, ByteString.EMPTY, keys);
   }
 
   /** Returns the site for the cluster from which this cluster's sink gets its log. */
@@ -77,17 +68,21 @@ public record Site(
   }
 
   Site withScope(Scope other) {
-    return new Site(name, etcd, config, addresses, other, root, checkpointKey, recordKey);
+    return new Site(name, etcd, config, addresses, other, root, keys);
+  }
+
+  public ByteString checkpointKey() {
+    return keys.checkpoint();
   }
 
   /** Returns whether this is a cluster of {@code picsou mirror}. */
   public boolean isMirror() {
-    return checkpointKey.startsWith(ReservedKeys.MIRRORS);
+    return keys instanceof MirrorKeys;
   }
 
   /** Returns the keys in which this cluster's sink keeps its state. */
   public SinkKeys sinkKeys() {
-    return sinkKeys(checkpointKey);
+    return sinkKeys(checkpointKey());
   }
 
   SinkKeys sinkKeys(ByteString sinkCheckpoint) {
@@ -97,12 +92,12 @@ public record Site(
 
   /** Reads the revision at which the checkpoint was last written, or 0 if there is none. */
   public long checkpointWrittenAt() throws InterruptedException {
-    return etcd.get("reading the checkpoint", checkpointKey, 0).getModRevision();
+    return etcd.get("reading the checkpoint", checkpointKey(), 0).getModRevision();
   }
 
   /** Reads whether a promotion has replaced the checkpoint with a fence. */
   public boolean isFenced() throws InterruptedException {
-    return Fence.isFence(etcd.get("reading the checkpoint", checkpointKey, 0).getValue());
+    return Fence.isFence(etcd.get("reading the checkpoint", checkpointKey(), 0).getValue());
   }
 
   ReservedKeys reserved() {
@@ -114,19 +109,13 @@ public record Site(
     return scope.keys().without(reserved().prefixes());
   }
 
-  /** Returns the key that records up to which revision foreign writes were looked for. */
-  ByteString scannedKey() {
-    return isMirror() ? new MirrorKeys(root).scanned() : sinkKeys().scanned();
-  }
-
-  /** Returns the key that each transaction puts which only writes old keys again. */
-  ByteString rewriteKey() {
-    return isMirror() ? new MirrorKeys(root).rewrite() : sinkKeys().rewrite();
+  /** Returns the keys of the lease records and the source facts. */
+  LeaseKeys leaseKeys() {
+    return LeaseKeys.of(checkpointKey(), config.appliedPrefix());
   }
 
   private RevisionFloor floor() {
-    return new RevisionFloor(
-        isMirror() ? new MirrorKeys(root).floor() : sinkKeys().floor(), replicatedKeys());
+    return new RevisionFloor(keys.floor(), replicatedKeys());
   }
 
   /** Reads the {@link RevisionFloor}. */
@@ -151,8 +140,8 @@ public record Site(
   List<RequestOp> adoptOperations(ByteString checkpoint, String link, long revision) {
     return isMirror()
         ? List.of(
-            Requests.put(checkpointKey, checkpoint),
-            Requests.put(scannedKey(), StoredNumber.encode(revision)))
+            Requests.put(checkpointKey(), checkpoint),
+            Requests.put(keys.scanned(), StoredNumber.encode(revision)))
         : sinkOperations(checkpoint, SinkKeys.COMPLETE, link, revision);
   }
 
@@ -163,13 +152,13 @@ public record Site(
 
   private List<RequestOp> sinkOperations(
       ByteString checkpoint, ByteString state, String link, long savedRevision) {
-    SinkKeys keys = sinkKeys();
+    SinkKeys sink = sinkKeys();
     return List.of(
-        Requests.put(keys.checkpoint(), checkpoint),
-        Requests.put(keys.link(), new LinkId(link).value()),
-        Requests.put(keys.state(), state),
-        Requests.put(keys.adopted(), StoredNumber.encode(savedRevision)),
-        Requests.put(keys.scanned(), StoredNumber.encode(savedRevision)),
-        Requests.delete(keys.foreignKeys()));
+        Requests.put(sink.checkpoint(), checkpoint),
+        Requests.put(sink.link(), new LinkId(link).value()),
+        Requests.put(sink.state(), state),
+        Requests.put(sink.adopted(), StoredNumber.encode(savedRevision)),
+        Requests.put(sink.scanned(), StoredNumber.encode(savedRevision)),
+        Requests.delete(sink.foreignKeys()));
   }
 }

@@ -40,8 +40,7 @@ record RevisionPlan(
 
   static RevisionPlan read(KvClient etcd, Standby standby, Set<Skip> skipped)
       throws InterruptedException {
-    Long recorded =
-        fact(etcd, standby, standby.isMirrored() ? SourceFact.REVISION : SourceFact.SHIFT);
+    Long recorded = fact(etcd, standby, SourceFact.aboutRevisions(standby.checkpointKey()));
     long applied = standby.isMirrored() ? standby.checkpoint() : standby.appliedRevision();
     if (applied == 0 && !standby.isMirrored()) {
       // A revision that the source has certainly reached is better than none.

@@ -271,7 +271,7 @@ class ComparisonsIT {
       atB.txn(
           List.of(
               Requests.rewrite(EtcdClient.bytes("in/large1")),
-              Requests.put(standby.rewriteKey(), EtcdClient.bytes("v1"))));
+              Requests.put(standby.keys().rewrite(), EtcdClient.bytes("v1"))));
       assertThat(feed.take(atB.put("in/large2", "new")))
           .containsOnlyKeys(List.of(EtcdClient.bytes("large2")));
     }

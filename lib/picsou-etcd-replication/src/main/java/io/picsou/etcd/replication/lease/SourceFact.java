@@ -1,5 +1,6 @@
 package io.picsou.etcd.replication.lease;
 
+import com.google.protobuf.ByteString;
 import io.picsou.etcd.replication.records.StoredNumber;
 
 /**
@@ -46,6 +47,13 @@ public enum SourceFact {
   public static long revisionOf(long sequence, Long shift) {
     long revision = shift == null ? sequence + 1 : sequence - shift;
     return revision < 1 || revision >= RENUMBERED ? 0 : revision;
+  }
+
+  /**
+   * Returns the fact that the mirror or the sink of a checkpoint keeps about the source's revision.
+   */
+  public static SourceFact aboutRevisions(ByteString checkpointKey) {
+    return LeaseKeys.isMirror(checkpointKey) ? REVISION : SHIFT;
   }
 
   /** Returns the meaning of {@link #STANDBY}, which may be null. */

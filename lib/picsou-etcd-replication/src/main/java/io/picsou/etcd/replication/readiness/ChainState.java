@@ -134,8 +134,7 @@ public final class ChainState {
   }
 
   private ByteString factKey(ByteString checkpoint) {
-    return LeaseKeys.of(checkpoint, appliedPrefix)
-        .fact(LeaseKeys.isMirror(checkpoint) ? SourceFact.REVISION : SourceFact.SHIFT);
+    return LeaseKeys.of(checkpoint, appliedPrefix).fact(SourceFact.aboutRevisions(checkpoint));
   }
 
   private Long fact(ByteString checkpoint) {

@@ -10,7 +10,7 @@ import java.util.List;
  *
  * @param prefix the prefix of the mirrored keys in that cluster
  */
-public record MirrorKeys(ByteString prefix) {
+public record MirrorKeys(ByteString prefix) implements StateKeys {
   /** The checkpoints of all mirrors. */
   public static final KeyIntervals CHECKPOINTS =
       KeyIntervals.ofPrefixes(List.of(ReservedKeys.MIRRORS)).without(directory(""));
@@ -23,16 +23,17 @@ public record MirrorKeys(ByteString prefix) {
   public static final ByteString ROLES = directory("role/");
 
   /** Returns the key that holds the {@link MirrorCheckpoint}. */
+  @Override
   public ByteString checkpoint() {
     return ReservedKeys.MIRRORS.concat(prefix);
   }
 
-  /** Returns the key that holds the {@link RoleRecord}. */
+  @Override
   public ByteString role() {
     return ROLES.concat(prefix);
   }
 
-  /** Returns the mirror's counterpart of {@link SinkKeys#scanned}. */
+  @Override
   public ByteString scanned() {
     return directory("begun/").concat(prefix);
   }
@@ -42,17 +43,17 @@ public record MirrorKeys(ByteString prefix) {
     return directory("history/").concat(prefix);
   }
 
-  /** Returns the key of the {@link RevisionFloor}. */
+  @Override
   public ByteString floor() {
     return directory("floor/").concat(prefix);
   }
 
-  /** Returns the key of the {@link RewriteRecord}. */
+  @Override
   public ByteString rewrite() {
     return directory("rewrite/").concat(prefix);
   }
 
-  /** Returns the mirror's counterpart of {@link SinkKeys#superseded}. */
+  @Override
   public ByteString superseded() {
     return directory("superseded/").concat(prefix);
   }

@@ -10,7 +10,7 @@ import java.util.List;
  * @param prefix the setting {@code etcd.applied.prefix}
  * @param log the setting {@code rsm.id}
  */
-public record SinkKeys(String prefix, String log) {
+public record SinkKeys(String prefix, String log) implements StateKeys {
   /** The value of {@link #state} when the target holds a state that the source has had. */
   public static final ByteString COMPLETE = ByteString.copyFromUtf8("v1 complete");
 
@@ -21,6 +21,7 @@ public record SinkKeys(String prefix, String log) {
   public static final ByteString INCOMPLETE = ByteString.copyFromUtf8("v1 incomplete");
 
   /** Returns the key that holds the sequence of the last applied entry. */
+  @Override
   public ByteString checkpoint() {
     return key("");
   }
@@ -64,10 +65,7 @@ public record SinkKeys(String prefix, String log) {
     return key("adopted/");
   }
 
-  /**
-   * Returns the key that holds the revision of the target after which the sink looks for foreign
-   * writes.
-   */
+  @Override
   public ByteString scanned() {
     return key("begun/");
   }
@@ -181,7 +179,7 @@ public record SinkKeys(String prefix, String log) {
     return key("drained/" + partition + "/");
   }
 
-  /** Returns the key that holds the {@link RoleRecord}. */
+  @Override
   public ByteString role() {
     return key("role/");
   }
@@ -191,17 +189,17 @@ public record SinkKeys(String prefix, String log) {
     return new SinkKeys(prefix, "").role();
   }
 
-  /** Returns the key of the {@link RevisionFloor}. */
+  @Override
   public ByteString floor() {
     return key("floor/");
   }
 
-  /** Returns the key of the {@link RewriteRecord}. */
+  @Override
   public ByteString rewrite() {
     return key("rewrite/");
   }
 
-  /** Returns the key that holds the size of the revisions that rewritten keys have superseded. */
+  @Override
   public ByteString superseded() {
     return key("superseded/");
   }

@@ -358,7 +358,7 @@ public final class PairSession implements Operator, AutoCloseable {
 
   private static Optional<RoleRecord> roleRecord(Site site) throws InterruptedException {
     String stored =
-        site.etcd().get("reading the role record", site.recordKey(), 0).getValue().toStringUtf8();
+        site.etcd().get("reading the role record", site.keys().role(), 0).getValue().toStringUtf8();
     return stored.isEmpty() ? Optional.empty() : Optional.of(RoleRecord.parse(stored));
   }
 
