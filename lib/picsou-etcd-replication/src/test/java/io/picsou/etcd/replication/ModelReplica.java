@@ -12,6 +12,7 @@ import io.picsou.etcd.replication.read.EtcdOffset;
 import io.picsou.etcd.replication.read.RevisionSequencer;
 import io.picsou.etcd.replication.records.SnapshotChunk;
 import io.picsou.etcd.replication.records.SnapshotMarker;
+import io.picsou.etcd.replication.records.SnapshotSpeed;
 import io.picsou.etcd.replication.snapshot.SnapshotChunkBuilder;
 import io.picsou.etcd.replication.snapshot.SnapshotSelector;
 import java.util.ArrayList;
@@ -125,7 +126,9 @@ final class ModelReplica {
   /** Starts a periodic snapshot, although no history is missing. */
   void beginRegularly() {
     if (!lost && resumed && next == null) {
-      next = SnapshotMarker.first(revisions.shift(), PART_BYTES, replicatedKeys.digest());
+      next =
+          SnapshotMarker.first(
+              revisions.shift(), SnapshotSpeed.full(PART_BYTES), replicatedKeys.digest());
     }
   }
 

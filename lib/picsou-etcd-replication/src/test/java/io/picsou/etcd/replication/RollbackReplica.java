@@ -14,6 +14,7 @@ import io.picsou.etcd.replication.read.RevisionSequencer;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.etcd.replication.records.SnapshotChunk;
 import io.picsou.etcd.replication.records.SnapshotMarker;
+import io.picsou.etcd.replication.records.SnapshotSpeed;
 import io.picsou.etcd.replication.snapshot.SnapshotChunkBuilder;
 import io.picsou.etcd.replication.snapshot.SnapshotSelector;
 import io.picsou.etcd.replication.timeline.AnchorWriter;
@@ -99,7 +100,9 @@ final class RollbackReplica {
         && hasCurrentShift()) {
       etcd.call(
           "",
-          mark(SnapshotMarker.first(sequencer.shift(), CHUNK_BYTES, REPLICATED.digest())).build());
+          mark(SnapshotMarker.first(
+                  sequencer.shift(), SnapshotSpeed.full(CHUNK_BYTES), REPLICATED.digest()))
+              .build());
     }
   }
 

@@ -19,6 +19,7 @@ import io.picsou.etcd.replication.records.Fence;
 import io.picsou.etcd.replication.records.Scope;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.etcd.replication.records.SnapshotMarker;
+import io.picsou.etcd.replication.records.SnapshotSpeed;
 import io.picsou.etcd.replication.write.ChangeSet;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.planner.Checkpoint;
@@ -280,7 +281,8 @@ class PartialEntriesIT {
     stopHalfway();
     // The cluster also plays the source, whose last snapshot has ended before entry 1.
     long shift = 1 - (client.revision() + 1);
-    SnapshotMarker end = new SnapshotMarker(1, shift, 1 << 10, "00000000", null);
+    SnapshotMarker end =
+        new SnapshotMarker(1, shift, SnapshotSpeed.full(1 << 10), "00000000", null);
     client.put(LOG.snapshotMarker().toStringUtf8(), end.value().toStringUtf8());
 
     assertThat(new RoleStore(site()).read(site()).state().checkpoint().isIncomplete()).isTrue();

@@ -10,6 +10,7 @@ import io.picsou.etcd.client.Etcdctl;
 import io.picsou.etcd.replication.lease.LeaseKeys;
 import io.picsou.etcd.replication.lease.SourceFact;
 import io.picsou.etcd.replication.records.SnapshotMarker;
+import io.picsou.etcd.replication.records.SnapshotSpeed;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -373,7 +374,7 @@ class FailoverCommandIT {
     try (EtcdClient wiped = a.client(0)) {
       wiped.put(
           "picsou/applied/snapshot/a",
-          SnapshotMarker.first(shift, 1024, "00000000").value().toStringUtf8());
+          SnapshotMarker.first(shift, SnapshotSpeed.full(1024), "00000000").value().toStringUtf8());
     }
     mirror.workers("b").reportOffset(shift + 2, shift);
     mirror.workers("a").kill();

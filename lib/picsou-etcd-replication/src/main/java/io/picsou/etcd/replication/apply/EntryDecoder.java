@@ -10,7 +10,7 @@ import io.picsou.etcd.replication.conflict.Echo;
 import io.picsou.etcd.replication.lease.KeyLease;
 import io.picsou.etcd.replication.lease.LeaseHeaders;
 import io.picsou.etcd.replication.records.SnapshotChunk;
-import io.picsou.etcd.replication.records.SnapshotMarker;
+import io.picsou.etcd.replication.records.SnapshotSpeed;
 import io.picsou.etcd.replication.write.ChangeSet;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.etcd.EtcdRevision;
@@ -114,7 +114,7 @@ public final class EntryDecoder {
           LeaseHeaders.BYTES_PER_KEY * chunk.items().stream().filter(Page.Item::leased).count();
       return chunk.isLast()
           || (chunk.items().size() > 1
-              && chunk.dataBytes() + leaseBytes > SnapshotMarker.PACED_CHUNK_BYTES);
+              && chunk.dataBytes() + leaseBytes > SnapshotSpeed.PACED.chunkBytes());
     } catch (IllegalArgumentException e) {
       return false; // The applier reports the damage if it needs this entry.
     }

@@ -16,7 +16,7 @@ import io.picsou.etcd.replication.lease.LeaseChanges;
 import io.picsou.etcd.replication.records.SinkCheckpoint;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.etcd.replication.records.SnapshotChunk;
-import io.picsou.etcd.replication.records.SnapshotMarker;
+import io.picsou.etcd.replication.records.SnapshotSpeed;
 import io.picsou.etcd.replication.write.ChangeSet;
 import io.picsou.etcd.replication.write.CheckpointedWriter;
 import io.picsou.etcd.replication.write.CheckpointedWriter.Outcome;
@@ -152,7 +152,7 @@ public final class SnapshotChunkApplier {
       this.afterGap = afterGap;
       this.lastChunk = chunk.isLast();
       this.isSmall =
-          chunk.items().size() == 1 || chunk.dataBytes() <= SnapshotMarker.PACED_CHUNK_BYTES;
+          chunk.items().size() == 1 || chunk.dataBytes() <= SnapshotSpeed.PACED.chunkBytes();
       this.sequence = sequence;
       this.keys = chunk.keys().without(reserved.prefixes());
       List<Page.Item> items =

@@ -27,11 +27,12 @@ import java.util.regex.Pattern;
  *
  * @param start the revision of the snapshot's first marker; 0 in that marker itself
  * @param shift the difference between a sequence number and its revision, from this marker on
- * @param chunkBytes the maximum size of a chunk. A single larger key gets a chunk of its own.
+ * @param speed whether the snapshot is paced, and the size of its chunks
  * @param keys a digest of the log's key filter
  * @param from the first key of the chunk; null in the marker that ends the snapshot
  */
-public record SnapshotMarker(long start, long shift, int chunkBytes, String keys, ByteString from) {
+public record SnapshotMarker(
+    long start, long shift, SnapshotSpeed speed, String keys, ByteString from) {
   /** How the markers of all versions begin. */
   private static final Pattern START = Pattern.compile("v[0-9]{1,9} start=");
 
@@ -46,12 +47,6 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
 
   /** Requests a snapshot that no target waits for. */
   public static final ByteString BEGIN_PACED = ByteString.copyFromUtf8("begin paced");
-
-  /**
-   * The size of chunks in a paced snapshot, and in no other. Markers have no field for that choice,
-   * because all replicas must parse them during an upgrade.
-   */
-  public static final int PACED_CHUNK_BYTES = 128 << 10;
 
   private static final Pattern SIZED_REQUEST = Pattern.compile("begin bytes=([0-9]{1,6})");
 
@@ -88,8 +83,8 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
   }
 
   /** The first marker of a snapshot. */
-  public static SnapshotMarker first(long shift, int chunkBytes, String keys) {
-    return new SnapshotMarker(0, shift, chunkBytes, keys, ByteString.EMPTY);
+  public static SnapshotMarker first(long shift, SnapshotSpeed speed, String keys) {
+    return new SnapshotMarker(0, shift, speed, keys, ByteString.EMPTY);
   }
 
   /**
@@ -126,7 +121,7 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
     return new SnapshotMarker(
         fields.next("start").inAnyDigits(0, Long.MAX_VALUE),
         fields.next("shift").inAnyDigits(Long.MIN_VALUE, Long.MAX_VALUE),
-        (int) fields.next("bytes").inAnyDigits(0, MAX_CHUNK_BYTES),
+        SnapshotSpeed.ofStored((int) fields.next("bytes").inAnyDigits(0, MAX_CHUNK_BYTES)),
         fields.next("keys").digest(),
         fields.flag("end") ? null : fields.rest("from"));
   }
@@ -150,7 +145,7 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
 
   /** Returns whether the snapshot is spread over time, so that it does not delay new writes. */
   public boolean isPaced() {
-    return chunkBytes == PACED_CHUNK_BYTES;
+    return speed.isPaced();
   }
 
   /** Whether the snapshot begins here. */
@@ -175,7 +170,7 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
    */
   public SnapshotMarker next(long revision, SnapshotChunk chunk) {
     ByteString nextFrom = chunk.isLast() ? null : chunk.interval().end();
-    return new SnapshotMarker(isFirst() ? revision : start, shift, chunkBytes, keys, nextFrom);
+    return new SnapshotMarker(isFirst() ? revision : start, shift, speed, keys, nextFrom);
   }
 
   /**
@@ -185,7 +180,7 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
    * @param revision the revision in which this marker was written
    */
   public SnapshotMarker again(long revision) {
-    return new SnapshotMarker(isFirst() ? revision : start, shift, chunkBytes, keys, from);
+    return new SnapshotMarker(isFirst() ? revision : start, shift, speed, keys, from);
   }
 
   /** Returns the stored form. */
@@ -194,7 +189,7 @@ public record SnapshotMarker(long start, long shift, int chunkBytes, String keys
         new FieldWriter()
             .number("start", start)
             .number("shift", shift)
-            .number("bytes", chunkBytes)
+            .number("bytes", speed.chunkBytes())
             .text("keys", keys);
     return isEnd() ? fields.word("end").value() : fields.endWith("from", from);
   }

@@ -47,7 +47,7 @@ public final class SnapshotChunkBuilder {
       Page page = keys.next();
       for (Page.Item each : page.items()) {
         int size = each.suffix().size() + each.value().size() + (each.leased() ? leaseBytes : 0);
-        if (!items.isEmpty() && bytes + size > marker.chunkBytes()) {
+        if (!items.isEmpty() && bytes + size > marker.speed().chunkBytes()) {
           return chunk(KeyInterval.after(items.get(items.size() - 1).suffix()));
         }
         items.add(new Page.Item(each.suffix(), each.value(), 0, each.lease(), each.created()));

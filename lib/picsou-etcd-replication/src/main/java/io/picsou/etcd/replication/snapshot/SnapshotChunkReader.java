@@ -82,8 +82,8 @@ final class SnapshotChunkReader {
 
     if (builder == null || builderRevision != revision) {
       pendingRequest = null;
-      if (pages == null || chunkBytes != marker.chunkBytes()) {
-        chunkBytes = marker.chunkBytes();
+      if (pages == null || chunkBytes != marker.speed().chunkBytes()) {
+        chunkBytes = marker.speed().chunkBytes();
         pages = new KeyPages(this::send, new RangeMemory(chunkBytes + PAGE_MARGIN_BYTES));
       }
       int leaseBytes = withLeases ? LeaseHeaders.BYTES_PER_KEY : 0;

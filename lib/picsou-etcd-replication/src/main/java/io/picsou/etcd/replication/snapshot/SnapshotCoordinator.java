@@ -18,6 +18,7 @@ import io.picsou.etcd.replication.lease.SourceFact;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.etcd.replication.records.SnapshotChunk;
 import io.picsou.etcd.replication.records.SnapshotMarker;
+import io.picsou.etcd.replication.records.SnapshotSpeed;
 import io.picsou.etcd.replication.timeline.AnchorWriter;
 import io.picsou.rsm.RsmException;
 import java.time.Duration;
@@ -444,7 +445,7 @@ public final class SnapshotCoordinator implements AutoCloseable {
         nextMarker =
             isDue || mayBegin(state)
                 ? SnapshotMarker.first(
-                    shift, chunkBytes(state, isDue && pacesPeriodicSnapshots), keysDigest)
+                    shift, speed(state, isDue && pacesPeriodicSnapshots), keysDigest)
                 : null;
         if (state.markerRevision() == 0) {
           expectedMarkerRevision = 0; // The marker key was deleted, or never written.
@@ -462,11 +463,12 @@ public final class SnapshotCoordinator implements AutoCloseable {
     }
   }
 
-  private static int chunkBytes(SnapshotMarkerStore.State state, boolean isPaced) {
+  private static SnapshotSpeed speed(SnapshotMarkerStore.State state, boolean isPaced) {
     if (isPaced || state.markerValue().equals(SnapshotMarker.BEGIN_PACED)) {
-      return SnapshotMarker.PACED_CHUNK_BYTES;
+      return SnapshotSpeed.PACED;
     }
-    return Math.max(CHUNK_BYTES, SnapshotMarker.requestedChunkBytes(state.markerValue()));
+    return SnapshotSpeed.full(
+        Math.max(CHUNK_BYTES, SnapshotMarker.requestedChunkBytes(state.markerValue())));
   }
 
   /** A new log registers before its first marker, so that only one of two racing logs has any. */

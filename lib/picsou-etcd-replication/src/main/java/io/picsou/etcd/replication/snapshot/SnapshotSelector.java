@@ -1,6 +1,7 @@
 package io.picsou.etcd.replication.snapshot;
 
 import io.picsou.etcd.replication.records.SnapshotMarker;
+import io.picsou.etcd.replication.records.SnapshotSpeed;
 
 /**
  * Decides where a replica resumes after it has lost its offset in the source's history. It joins
@@ -100,6 +101,6 @@ public final class SnapshotSelector {
   private Step begin(long highestUsedSequence, long revision) {
     // The shift rises by more than any revision, so no older sequence number maps to a revision.
     long shift = Math.max(highestUsedSequence - revision, highestShift + revision);
-    return new Step(0, SnapshotMarker.first(shift, chunkBytes, keysDigest));
+    return new Step(0, SnapshotMarker.first(shift, SnapshotSpeed.full(chunkBytes), keysDigest));
   }
 }

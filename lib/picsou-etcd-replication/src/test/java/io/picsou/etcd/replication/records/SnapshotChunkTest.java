@@ -42,9 +42,22 @@ class SnapshotChunkTest {
   void markersSurviveEncoding(@ForAll long shift, @ForAll byte[] from, @ForAll boolean end) {
     SnapshotMarker marker =
         new SnapshotMarker(
-            end ? 812 : 0, shift, 262_144, "5d0c1f3a", end ? null : ByteString.copyFrom(from));
+            end ? 812 : 0,
+            shift,
+            SnapshotSpeed.full(262_144),
+            "5d0c1f3a",
+            end ? null : ByteString.copyFrom(from));
     assertThat(SnapshotMarker.isMarker(marker.value())).isTrue();
     assertThat(SnapshotMarker.parse(marker.value())).isEqualTo(marker);
+  }
+
+  @Test
+  void aPacedMarkerKeepsTheFormThatOlderSourcesRecognize() {
+    ByteString stored =
+        ByteString.copyFromUtf8("v1 start=0 shift=-1 bytes=131072 keys=5d0c1f3a from=");
+    assertThat(SnapshotMarker.first(-1, SnapshotSpeed.PACED, "5d0c1f3a").value()).isEqualTo(stored);
+    assertThat(SnapshotMarker.parse(stored).speed()).isEqualTo(SnapshotSpeed.PACED);
+    assertThatIllegalArgumentException().isThrownBy(() -> SnapshotSpeed.full(131_072));
   }
 
   @Test

@@ -7,6 +7,7 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.replication.lease.LeaseSwitch;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.etcd.replication.records.SnapshotMarker;
+import io.picsou.etcd.replication.records.SnapshotSpeed;
 import io.picsou.rsm.RsmException;
 import java.util.ArrayList;
 import java.util.List;
@@ -79,7 +80,7 @@ class LogOwnershipModelTest {
   }
 
   private static ByteString marker(LogOwner log) {
-    return SnapshotMarker.first(-log.baseRevision(), 1, log.keys()).value();
+    return SnapshotMarker.first(-log.baseRevision(), SnapshotSpeed.full(1), log.keys()).value();
   }
 
   private LogOwner randomLog(String connector) {

@@ -15,6 +15,7 @@ import io.picsou.etcd.client.RevisionEvents;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.etcd.replication.records.SnapshotMarker;
+import io.picsou.etcd.replication.records.SnapshotSpeed;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -31,7 +32,7 @@ class RestoreVoteModelTest {
   private static final int REPLICAS = 3;
   private static final int HISTORIES = 2_000;
   private static final ByteString PACED_START =
-      SnapshotMarker.first(0, SnapshotMarker.PACED_CHUNK_BYTES, "00000000").value();
+      SnapshotMarker.first(0, SnapshotSpeed.PACED, "00000000").value();
 
   /** A cluster that changes one key in each revision. Revision i is at index i - 1. */
   private static final class Cluster implements EtcdCaller {

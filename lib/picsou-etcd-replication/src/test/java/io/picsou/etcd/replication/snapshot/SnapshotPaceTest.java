@@ -2,7 +2,7 @@ package io.picsou.etcd.replication.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.etcd.replication.records.SnapshotMarker;
+import io.picsou.etcd.replication.records.SnapshotSpeed;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class SnapshotPaceTest {
-  private static final long CHUNK = SnapshotMarker.PACED_CHUNK_BYTES;
+  private static final long CHUNK = SnapshotSpeed.PACED.chunkBytes();
   private static final long START = 1_800_000_000_000L;
 
   private static SnapshotPace pace(long hours, long bytes) {

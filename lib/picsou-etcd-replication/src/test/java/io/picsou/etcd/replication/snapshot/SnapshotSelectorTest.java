@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
 import io.picsou.etcd.replication.records.SnapshotMarker;
+import io.picsou.etcd.replication.records.SnapshotSpeed;
 import org.junit.jupiter.api.Test;
 
 class SnapshotSelectorTest {
@@ -11,7 +12,7 @@ class SnapshotSelectorTest {
   void aClockThatHasSteppedBackReusesNoSequenceNumber() {
     long now = 1_800_000_000_000_000L;
     long shift = now + 7_200_000_000L;
-    ByteString marker = SnapshotMarker.first(shift, 100, "00000000").value();
+    ByteString marker = SnapshotMarker.first(shift, SnapshotSpeed.full(100), "00000000").value();
     ByteString request = SnapshotMarker.request(SnapshotMarker.shiftIn(marker));
     assertThat(SnapshotMarker.isMarker(request)).isFalse();
 
