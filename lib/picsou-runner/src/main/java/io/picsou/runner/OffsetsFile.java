@@ -4,7 +4,9 @@ import com.fasterxml.jackson.core.JsonProcessingException;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import io.picsou.log.LockFile;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -46,13 +48,13 @@ final class OffsetsFile implements AutoCloseable {
   private record SourceOffset(Map<String, Object> partition, Map<String, Object> offset) {}
 
   private final Path file;
-  private final OffsetsLock lock;
+  private final LockFile lock;
   private final Map<String, Map<Map<String, ?>, Map<String, ?>>> connectors = new TreeMap<>();
   private final Map<String, Long> topics = new TreeMap<>();
   private final Map<String, RotationJournal> journals = new HashMap<>();
   private boolean dirty;
 
-  private OffsetsFile(Path file, OffsetsLock lock) {
+  private OffsetsFile(Path file, LockFile lock) {
     this.file = file;
     this.lock = lock;
   }
@@ -64,19 +66,39 @@ final class OffsetsFile implements AutoCloseable {
    */
   static OffsetsFile open(Path path) {
     Path file = path.toAbsolutePath();
-    OffsetsLock lock = OffsetsLock.acquire(file);
+    LockFile lock = lock(file);
     try {
       OffsetsFile offsets = new OffsetsFile(file, lock);
       offsets.load();
       offsets.save();
       return offsets;
     } catch (IOException e) {
-      lock.close();
+      release(lock);
       throw new InvalidConfigurationException(
           List.of(file + ": the offsets cannot be saved; name another file with --offsets: " + e));
     } catch (RuntimeException e) {
-      lock.close();
+      release(lock);
       throw e;
+    }
+  }
+
+  private static LockFile lock(Path file) {
+    Path lockFile = file.resolveSibling(file.getFileName() + ".lock");
+    String inUse = file + ": the offsets are in use by another run; name another with --offsets";
+    try {
+      return LockFile.acquire(
+          lockFile, holder -> new InvalidConfigurationException(List.of(inUse)));
+    } catch (IOException e) {
+      throw new InvalidConfigurationException(
+          List.of(lockFile + ": cannot be locked; name another file with --offsets: " + e));
+    }
+  }
+
+  private static void release(LockFile lock) {
+    try {
+      lock.close();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
     }
   }
 
@@ -264,7 +286,7 @@ final class OffsetsFile implements AutoCloseable {
 
   @Override
   public void close() {
-    lock.close();
+    release(lock);
   }
 
   private synchronized Map<String, Object> offset(String connector, Map<String, ?> partition) {

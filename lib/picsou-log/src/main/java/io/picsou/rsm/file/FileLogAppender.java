@@ -7,6 +7,7 @@ import static java.nio.file.StandardOpenOption.WRITE;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
 import io.picsou.log.FileBytes;
+import io.picsou.log.LockFile;
 import io.picsou.rsm.RsmException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -41,7 +42,7 @@ public final class FileLogAppender implements AutoCloseable {
 
   private final Path path;
   private final Disk disk;
-  private final LogLock lock;
+  private final LockFile lock;
   private final boolean segmented;
   private final long segmentBytes;
   private final TornTail cut;
@@ -63,7 +64,7 @@ public final class FileLogAppender implements AutoCloseable {
   private LogCheckpoint saved;
   private boolean failed;
 
-  private FileLogAppender(Path path, long segmentBytes, Disk disk, LogLock lock)
+  private FileLogAppender(Path path, long segmentBytes, Disk disk, LockFile lock)
       throws IOException {
     this.path = path;
     this.disk = disk;
@@ -105,7 +106,7 @@ public final class FileLogAppender implements AutoCloseable {
       if (segmentBytes > 0 || Files.isDirectory(path)) {
         Segments.prepare(path, disk);
       }
-      LogLock lock = LogLock.acquire(path);
+      LockFile lock = LogLocks.acquire(path);
       try {
         disk.adopt(path);
         return new FileLogAppender(path, segmentBytes, disk, lock);

@@ -3,6 +3,7 @@ package io.picsou.rsm.file;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.log.LockFile;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
 import java.io.IOException;
@@ -18,11 +19,11 @@ final class LineSegments implements EntryApplier {
   private final Path log;
   private final long segmentBytes;
   private final Disk disk;
-  private final LogLock lock;
+  private final LockFile lock;
   private long base;
   private LineApplier segment;
 
-  private LineSegments(Path log, long segmentBytes, Disk disk, LogLock lock) throws IOException {
+  private LineSegments(Path log, long segmentBytes, Disk disk, LockFile lock) throws IOException {
     this.log = log;
     this.segmentBytes = segmentBytes;
     this.disk = disk;
@@ -36,7 +37,7 @@ final class LineSegments implements EntryApplier {
   static LineSegments open(Path log, long segmentBytes, Disk disk) {
     try {
       Segments.prepare(log, disk);
-      LogLock lock = LogLock.acquire(log);
+      LockFile lock = LogLocks.acquire(log);
       try {
         return new LineSegments(log, segmentBytes, disk, lock);
       } catch (IOException | RuntimeException e) {

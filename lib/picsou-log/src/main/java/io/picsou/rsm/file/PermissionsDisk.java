@@ -78,7 +78,7 @@ final class PermissionsDisk implements Disk {
 
   @Override
   public void adopt(Path log) throws IOException {
-    change(LogLock.file(log), mode);
+    change(LogLocks.file(log), mode);
     if (Files.isDirectory(log)) {
       // Whoever may read the segments may enter their directory.
       change(log, mode | ((mode & 0444) >> 2));

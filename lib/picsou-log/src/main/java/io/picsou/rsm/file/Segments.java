@@ -5,6 +5,7 @@ import static java.nio.file.StandardOpenOption.READ;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.log.FileChecksum;
 import io.picsou.log.FileOffset;
+import io.picsou.log.LockFile;
 import io.picsou.rsm.RsmException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -130,7 +131,7 @@ final class Segments {
     if (bases(log).isEmpty()) {
       return 1;
     }
-    try (LogLock lock = LogLock.acquireForTrim(log)) {
+    try (LockFile lock = LogLocks.acquireForTrim(log)) {
       NavigableSet<Long> bases = bases(log);
       long left = bytes(log, bases);
       long first = bases.first();

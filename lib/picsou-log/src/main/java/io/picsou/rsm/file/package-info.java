@@ -2,7 +2,7 @@
  * A log in a local file or in a directory of {@code Segments} (docs/connectors/log-format.md), with
  * one writer and any number of readers.
  *
- * <p>{@code FileApplier} writes through {@code FileLogAppender}, which holds the {@code LogLock}
+ * <p>{@code FileApplier} writes through {@code FileLogAppender}, which holds the {@code LockFile}
  * and runs {@code LogRecovery} when it opens the file. {@code LogFollower} follows each file
  * through {@code FollowedFile}, and {@code LogFiles} verifies a whole file. All of them read
  * records with {@code LogScanner}, which uses {@code LogSearch} to distinguish a {@code TornTail}
