@@ -94,7 +94,10 @@ public final class RecordSettings {
    * topic.
    */
   public static SettingsGroup sink() {
-    return new SettingsGroup(GROUP, defineLinkId(new ConfigDef()), RecordSettings::checkInput);
+    return new SettingsGroup(
+        GROUP,
+        MissingEntriesSetting.define(defineLinkId(new ConfigDef())),
+        RecordSettings::checkInput);
   }
 
   private static ConfigDef defineLinkId(ConfigDef def) {

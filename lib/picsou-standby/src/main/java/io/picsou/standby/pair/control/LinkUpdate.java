@@ -1,5 +1,6 @@
 package io.picsou.standby.pair.control;
 
+import io.picsou.common.connect.MissingEntriesSetting;
 import io.picsou.common.connect.OffsetLinkSetting;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.replication.records.LinkId;
@@ -66,6 +67,10 @@ final class LinkUpdate {
         wanted.put(role, workers.accepted(link, role));
         wanted.get(role).putAll(TopicReplication.chosen(link, role, registered.get(role)));
         keepOffsetLink(role);
+        if (!registered.get(role).containsKey(MissingEntriesSetting.NAME)) {
+          // A sink that 1.9.0 has started waits without the setting, so it needs no restart.
+          wanted.get(role).remove(MissingEntriesSetting.NAME);
+        }
       }
     }
   }

@@ -1,5 +1,6 @@
 package io.picsou.standby.pair.model;
 
+import io.picsou.common.connect.MissingEntriesSetting;
 import io.picsou.common.connect.OffsetLinkSetting;
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.etcd.client.EtcdConfig;
@@ -37,6 +38,7 @@ public enum ConnectorRole {
           "topics.regex",
           RecordSettings.LINK_ID,
           OffsetLinkSetting.NAME,
+          MissingEntriesSetting.NAME,
           "rsm.id",
           "picsou.link.id",
           "picsou.replica.id",

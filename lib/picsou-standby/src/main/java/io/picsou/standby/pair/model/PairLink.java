@@ -1,5 +1,6 @@
 package io.picsou.standby.pair.model;
 
+import io.picsou.common.connect.MissingEntriesSetting;
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.replication.records.LinkId;
@@ -219,6 +220,8 @@ public record PairLink(
     }
     if (role.isSource()) {
       settings.put("topic.creation.default.partitions", Integer.toString(side.replicas()));
+    } else if (new LinkId(id).isManaged()) {
+      settings.put(MissingEntriesSetting.NAME, MissingEntriesSetting.WAIT);
     }
     settings.putAll(role.usesEtcd() ? etcd(role) : link(role));
     putAccepted(role, pair.common(), settings);
