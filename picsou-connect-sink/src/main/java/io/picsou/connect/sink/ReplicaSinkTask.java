@@ -1,5 +1,6 @@
 package io.picsou.connect.sink;
 
+import io.picsou.common.connect.MissingEntriesSetting;
 import io.picsou.common.connect.PluginVersion;
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.common.connect.TaskErrors;
@@ -201,7 +202,7 @@ abstract class ReplicaSinkTask extends SinkTask {
   final boolean givesUp(boolean hasPeers, Duration waited) {
     boolean isOnlyTask = settings.getOrDefault("tasks.max", "1").strip().equals("1");
     Duration peerTimeout = isOnlyTask ? GapPolicy.PEER_TIMEOUT : GROUP_TIMEOUT;
-    return !belongsToPair()
+    return !MissingEntriesSetting.waits(settings, belongsToPair())
         && waited.compareTo(hasPeers ? peerTimeout : GapPolicy.SOURCE_TIMEOUT) >= 0;
   }
 
