@@ -15,7 +15,7 @@ import java.util.concurrent.TimeUnit;
  * even after {@code kill -9}. Every error has the end of its log. Thread-safe.
  */
 public final class ServerProcess implements AutoCloseable {
-  private static final long STOP_TIMEOUT_SECONDS = 30;
+  private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
   private static final long KILL_TIMEOUT_SECONDS = 60;
   private static final int LOG_LINES = 30;
 
@@ -42,19 +42,28 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Starts a command on the host, without waiting until it is ready. */
-  public synchronized Process start(List<String> command) throws IOException {
+  public Process start(List<String> command) throws IOException {
+    // The watcher runs inside the host's prefix, because a prefix that forks cannot pass on
+    // SIGKILL.
+    return startWithInput(
+        BoundProcess.builder(command).redirectErrorStream(true).redirectOutput(appendToLog()));
+  }
+
+  /**
+   * Starts a program on the host that itself exits at the end of its standard input. The builder
+   * decides where its standard output goes.
+   */
+  public synchronized Process startWithInput(ProcessBuilder program) throws IOException {
     if (isAlive()) {
       throw new IllegalStateException(name + " is running already");
     }
     Files.createDirectories(log.toAbsolutePath().getParent());
-    // The watcher runs inside the host's prefix, because a prefix that forks cannot pass on
-    // SIGKILL.
-    process =
-        new ProcessBuilder(host.command(BoundProcess.builder(command).command()))
-            .redirectErrorStream(true)
-            .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
-            .start();
+    process = program.command(host.command(program.command())).redirectError(appendToLog()).start();
     return process;
+  }
+
+  private ProcessBuilder.Redirect appendToLog() {
+    return ProcessBuilder.Redirect.appendTo(log.toFile());
   }
 
   /** Runs a command to its end, and fails unless it exits with code 0 in time. */
@@ -94,7 +103,8 @@ public final class ServerProcess implements AutoCloseable {
     }
   }
 
-  private IOException failure(String what) {
+  /** Returns an error that names the process, and ends with its log. */
+  public IOException failure(String what) {
     return new IOException("%s %s: %s".formatted(name, what, lastLines(log)));
   }
 
@@ -113,6 +123,10 @@ public final class ServerProcess implements AutoCloseable {
     return process != null && process.isAlive();
   }
 
+  public String name() {
+    return name;
+  }
+
   public long pid() {
     return process.pid();
   }
@@ -126,7 +140,7 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Sends SIGTERM without waiting. */
-  synchronized void requestStop() {
+  public synchronized void requestStop() {
     if (process != null) {
       // Process.destroy would also close the pipe whose end makes the watcher send SIGKILL.
       process.toHandle().destroy();
@@ -134,10 +148,14 @@ public final class ServerProcess implements AutoCloseable {
   }
 
   /** Waits for the shutdown that {@link #requestStop} began, and kills the process if it hangs. */
-  synchronized void awaitStop() {
+  public void awaitStop() {
+    awaitStop(STOP_TIMEOUT);
+  }
+
+  synchronized void awaitStop(Duration timeout) {
     try {
       if (process != null) {
-        process.waitFor(STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS);
+        process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

@@ -298,7 +298,7 @@ public final class Demo implements AutoCloseable {
     return all;
   }
 
-  private void kill(ReplicaProcess process) throws InterruptedException {
+  private void kill(ReplicaProcess process) {
     process.kill();
     kills.add(
         new DemoReport.Kill(process.name(), process.pid(), seconds(), cluster.committed(), 0));

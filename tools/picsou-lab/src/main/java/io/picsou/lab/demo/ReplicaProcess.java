@@ -1,12 +1,12 @@
 package io.picsou.lab.demo;
 
+import io.picsou.testkit.Host;
 import io.picsou.testkit.Jvm;
+import io.picsou.testkit.ServerProcess;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The {@code picsou run} process of one replica. It exits when this process does, for any reason.
@@ -15,17 +15,12 @@ final class ReplicaProcess implements AutoCloseable {
   /** The file that receives its standard output and standard error. */
   static final String OUTPUT = "output";
 
-  private static final int OUTPUT_LINES = 15;
-  private static final long STOP_SECONDS = 20;
-
-  private final String name;
-  private final Path output;
+  private final ServerProcess server;
   private final Process process;
   private volatile boolean killed;
 
-  private ReplicaProcess(String name, Path output, Process process) {
-    this.name = name;
-    this.output = output;
+  private ReplicaProcess(ServerProcess server, Process process) {
+    this.server = server;
     this.process = process;
   }
 
@@ -40,17 +35,17 @@ final class ReplicaProcess implements AutoCloseable {
     arguments.addAll(ReplicaFiles.arguments());
     List<String> command = Jvm.withOwnClassPath(Jvm.SMALL).command(main.getName(), arguments);
     Path output = files.directory().resolve(OUTPUT);
-    Process process =
+    ServerProcess server = new ServerProcess(name, Host.loopback(name), output);
+    ProcessBuilder program =
         new ProcessBuilder(command)
             .directory(files.directory().toFile())
             .redirectErrorStream(true)
-            .redirectOutput(output.toFile())
-            .start();
-    return new ReplicaProcess(name, output, process);
+            .redirectOutput(output.toFile());
+    return new ReplicaProcess(server, server.startWithInput(program));
   }
 
   String name() {
-    return name;
+    return server.name();
   }
 
   long pid() {
@@ -62,42 +57,28 @@ final class ReplicaProcess implements AutoCloseable {
   }
 
   /** Kills the process with SIGKILL. */
-  void kill() throws InterruptedException {
+  void kill() {
     killed = true;
-    process.destroyForcibly().waitFor();
+    server.close();
   }
 
   /** Throws a {@link DemoFailure} if the process has exited without being killed. */
-  void check() throws IOException {
+  void check() {
     if (!killed && !process.isAlive()) {
       throw new DemoFailure(
           "%s exited unexpectedly with exit code %d: %s"
-              .formatted(name, process.exitValue(), lastOutput()));
+              .formatted(name(), process.exitValue(), ServerProcess.lastLines(server.log())));
     }
-  }
-
-  private String lastOutput() throws IOException {
-    List<String> lines = Files.readAllLines(output);
-    int from = Math.max(0, lines.size() - OUTPUT_LINES);
-    return String.join(System.lineSeparator(), lines.subList(from, lines.size()));
   }
 
   /** Sends SIGTERM without waiting. Call {@link #close} next. */
   void requestStop() {
-    process.destroy();
+    server.requestStop();
   }
 
-  /** Stops the process, and kills it after a timeout. */
+  /** Waits for the shutdown that {@link #requestStop} began, and kills the process if it hangs. */
   @Override
   public void close() {
-    process.destroy();
-    try {
-      if (process.waitFor(STOP_SECONDS, TimeUnit.SECONDS)) {
-        return;
-      }
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
-    process.destroyForcibly();
+    server.awaitStop();
   }
 }

@@ -6,6 +6,7 @@ import io.picsou.lab.bench.replica.HostSample;
 import io.picsou.lab.bench.replica.ReplicaHost;
 import io.picsou.lab.bench.replica.ReplicaReport;
 import io.picsou.lab.bench.replica.RolePlan;
+import io.picsou.testkit.Host;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -54,10 +55,9 @@ final class Fleet implements AutoCloseable {
       for (List<RolePlan> group : groups(roles, hosting.each())) {
         RolePlan first = group.get(0);
         String name = hosting.each() ? first.name() : BOTH;
-        List<String> prefix = sites.replica(first.cluster(), first.replica()).commandPrefix();
+        Host place = sites.replica(first.cluster(), first.replica());
         HostProcess host =
-            HostProcess.start(
-                name, prefix, java(hosting, count(group), count(roles)), main, output);
+            HostProcess.start(name, place, java(hosting, count(group), count(roles)), main, output);
         fleet.add(host, hosting.each() ? first.cluster() : BOTH, group);
       }
       fleet.awaitDone();
@@ -168,8 +168,10 @@ final class Fleet implements AutoCloseable {
     return reports;
   }
 
-  private void send(String command) {
-    hosts.keySet().forEach(host -> host.send(command));
+  private void send(String command) throws IOException {
+    for (HostProcess host : hosts.keySet()) {
+      host.send(command);
+    }
   }
 
   private void awaitDone() throws IOException, InterruptedException {

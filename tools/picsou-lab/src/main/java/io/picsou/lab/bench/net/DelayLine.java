@@ -63,7 +63,7 @@ final class DelayLine {
       start(near, far, delayNanos, capacityBytes);
       start(far, near, delayNanos, capacityBytes);
       BufferedReader input = new BufferedReader(new InputStreamReader(System.in, UTF_8));
-      System.out.println("ready");
+      System.out.println(JavaProcess.READY);
       for (String line = input.readLine(); line != null; line = input.readLine()) {
         lossPercent = Double.parseDouble(line);
       }

@@ -1,12 +1,23 @@
 package io.picsou.lab.bench.net;
 
+import io.picsou.testkit.Host;
 import io.picsou.testkit.Jvm;
+import io.picsou.testkit.LineProcess;
+import io.picsou.testkit.ServerProcess;
 import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
 /** Starts the helper programs of this package in small JVMs. */
 final class JavaProcess {
+  /** The first response of each program. */
+  static final String READY = "ready";
+
   private static final int HEAP_MEGABYTES = 32;
+  private static final Duration RESPONSE_TIMEOUT = Duration.ofSeconds(90);
 
   private JavaProcess() {}
 
@@ -23,12 +34,33 @@ final class JavaProcess {
 
   /**
    * Starts a process without the JVM options in the environment. The JVM would print a notice about
-   * them, which the caller would mistake for a response.
+   * them, which the caller would mistake for an error.
    */
-  static Process start(List<String> command) throws IOException {
-    ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
+  static LineProcess start(String name, Host host, List<String> command) throws IOException {
+    ProcessBuilder builder = new ProcessBuilder(command);
     List.of("JAVA_TOOL_OPTIONS", "JDK_JAVA_OPTIONS", "_JAVA_OPTIONS")
         .forEach(builder.environment()::remove);
-    return builder.start();
+    Path log = Files.createTempFile("picsou-net-", ".log");
+    log.toFile().deleteOnExit();
+    return LineProcess.start(new ServerProcess(name, host, log), builder, "");
+  }
+
+  /**
+   * Fails also after a mere warning, such as a refused priority, which would distort the results.
+   */
+  static void awaitReady(LineProcess process) throws IOException {
+    String first = receive(process);
+    if (!first.equals(READY) || Files.size(process.server().log()) > 0) {
+      throw process.server().failure("has not started cleanly, and has answered '" + first + "'");
+    }
+  }
+
+  static String receive(LineProcess process) throws IOException {
+    try {
+      return process.receive(RESPONSE_TIMEOUT);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new InterruptedIOException("interrupted while waiting for " + process.server().name());
+    }
   }
 }

@@ -35,7 +35,6 @@ import java.util.concurrent.Future;
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Probe {
   static final int PORT = 7011;
-  static final String READY = "ready";
 
   private static final int CHUNK_BYTES = 64 << 10;
   private static final int CONNECT_TIMEOUT_MILLIS = 10_000;
@@ -52,7 +51,7 @@ final class Probe {
   public static void main(String[] arguments) throws Exception {
     ServerSocket server = new ServerSocket(PORT, MAX_PENDING);
     THREADS.submit(() -> accept(server));
-    System.out.println(READY);
+    System.out.println(JavaProcess.READY);
     BufferedReader in =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     for (String line = in.readLine(); line != null; line = in.readLine()) {

@@ -1,8 +1,8 @@
 package io.picsou.lab.bench.net;
 
-import java.io.BufferedReader;
+import io.picsou.testkit.Host;
+import io.picsou.testkit.LineProcess;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -57,7 +57,7 @@ final class RegionLink {
   private Delay delay = Delay.NONE;
 
   /** Null without a delay line. */
-  private Process process;
+  private LineProcess process;
 
   private RegionLink(Namespace bridges, NetworkShape shape) {
     this.bridges = bridges;
@@ -87,7 +87,7 @@ final class RegionLink {
   }
 
   Map<String, Long> pids() {
-    return process == null ? Map.of() : Map.of("line", process.pid());
+    return process == null ? Map.of() : Map.of("line", process.server().pid());
   }
 
   /** Switches the shared line's limit and the loss on or off, which may reset the byte counts. */
@@ -95,10 +95,7 @@ final class RegionLink {
     TrafficLimits limits = new TrafficLimits(shape);
     bridges.tc(List.of(limits.line("x0", limited), limits.line("x1", limited)));
     if (process != null) {
-      process
-          .outputWriter(StandardCharsets.UTF_8)
-          .append((limited ? shape.tcp().lossPercent() : 0) + "\n")
-          .flush();
+      process.send(String.valueOf(limited ? shape.tcp().lossPercent() : 0));
     }
   }
 
@@ -173,12 +170,8 @@ final class RegionLink {
     command.add(Long.toString(oneWayMicros() * 1000));
     command.add(Long.toString(capacityBytes()));
     // The delay line exits with this process, and is killed when its namespace is removed.
-    process = JavaProcess.start(command);
-    BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
-    String first = output.readLine();
-    if (!"ready".equals(first)) {
-      throw new IOException("the delay line has not started: " + first);
-    }
+    process = JavaProcess.start("the delay line", Host.loopback("line"), command);
+    JavaProcess.awaitReady(process);
   }
 
   private long oneWayMicros() {
