@@ -4,11 +4,11 @@ import com.google.protobuf.ByteString;
 import io.picsou.etcd.replication.records.StoredNumber;
 
 /**
- * A number that a standby keeps about its source, as a {@link StoredNumber}.
- *
- * <p>A standby is promoted when its source may be lost, and cannot be asked any more. The promotion
+ * A standby is promoted when its source may be lost, and cannot be asked any more. The promotion
  * must still raise the revision above all that clients have seen, and report how old the copy is.
- * So the standby records these numbers while it replicates.
+ *
+ * <p>The standby therefore records these numbers about its source while it replicates, each as a
+ * {@link StoredNumber}.
  */
 public enum SourceFact {
   /**
