@@ -3,7 +3,9 @@ package io.picsou.standby.pair.control;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.common.connect.MissingEntriesSetting;
 import io.picsou.rsm.RsmException;
+import io.picsou.standby.pair.check.Tuning;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.planner.Action;
@@ -91,6 +93,32 @@ class LinkUpdateTest {
         .isInstanceOf(RsmException.class)
         .hasMessageContainingAll("Nothing was changed", wayForward);
     assertThat(model.changes()).isZero();
+  }
+
+  @Test
+  void aSinkThatLacksTheSettingToWaitGetsItOnlyWithAHandover() throws InterruptedException {
+    String key = MissingEntriesSetting.NAME;
+    PairLink any = LinkModel.link(FILE);
+    String id = "a-to-b-20260131-235959-3fa2c1";
+    PairLink declared = new PairLink(any.pair(), any.from(), any.to(), id, 0, 0, false);
+    assertThat(declared.settings(ConnectorRole.ETCD_SINK)).doesNotContainKey(key);
+
+    PairLink link = declared.startingAfter(812);
+    Map<ConnectorRole, RegisteredConnector> found = new HashMap<>();
+    for (ConnectorRole role : ConnectorRole.values()) {
+      Map<String, String> settings = link.settings(role);
+      settings.putAll(Tuning.all(link, role));
+      if (role == ConnectorRole.PICSOU_SINK) {
+        settings.remove(key);
+      }
+      found.put(role, RegisteredConnector.stopped(link.name(role), settings));
+    }
+
+    LinkUpdate update = LinkUpdate.plan(model.workers(link), link, found);
+    assertThat(update.settings(ConnectorRole.ETCD_SINK)).containsEntry(key, "wait");
+    assertThat(update.settings(ConnectorRole.PICSOU_SINK)).doesNotContainKey(key);
+    assertThat(update.withHandover().settings(ConnectorRole.PICSOU_SINK))
+        .containsEntry(key, "wait");
   }
 
   @Test
