@@ -15,7 +15,7 @@ import org.apache.kafka.common.TopicPartition;
  */
 public final class ConsumerLag {
   private static final String BEANS =
-      "kafka.consumer:type=consumer-fetch-manager-metrics,client-id=*,topic=*,partition=%d,*";
+      "kafka.consumer:type=consumer-fetch-manager-metrics,client-id=*,topic=*,partition=%s,*";
 
   private final MBeanServer server = ManagementFactory.getPlatformMBeanServer();
   private final TopicPartition partition;
