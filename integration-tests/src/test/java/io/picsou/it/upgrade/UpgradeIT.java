@@ -13,7 +13,7 @@ import io.picsou.cli.PicsouProcess;
 import io.picsou.common.local.LocalPorts;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
-import io.picsou.etcd.replication.records.StoredNumber;
+import io.picsou.etcd.replication.codec.StoredNumber;
 import io.picsou.it.fixtures.ConnectProcess;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;

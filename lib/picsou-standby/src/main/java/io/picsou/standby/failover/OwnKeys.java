@@ -4,10 +4,10 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.etcd.client.keys.KeyText;
 import io.picsou.etcd.client.keys.Page;
+import io.picsou.etcd.replication.codec.StoredNumber;
 import io.picsou.etcd.replication.conflict.ForeignKeySet;
 import io.picsou.etcd.replication.lease.LeaseKeys;
 import io.picsou.etcd.replication.records.SinkKeys;
-import io.picsou.etcd.replication.records.StoredNumber;
 import java.util.function.Predicate;
 
 /**

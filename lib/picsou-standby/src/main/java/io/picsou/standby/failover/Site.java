@@ -7,6 +7,7 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.keys.KeyIntervals;
 import io.picsou.etcd.client.keys.ReservedKeys;
 import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.replication.codec.StoredNumber;
 import io.picsou.etcd.replication.lease.LeaseKeys;
 import io.picsou.etcd.replication.records.Fence;
 import io.picsou.etcd.replication.records.LinkId;
@@ -16,7 +17,6 @@ import io.picsou.etcd.replication.records.Scope;
 import io.picsou.etcd.replication.records.SinkCheckpoint;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.etcd.replication.records.StateKeys;
-import io.picsou.etcd.replication.records.StoredNumber;
 import java.util.List;
 
 /**

@@ -1,9 +1,9 @@
 package io.picsou.standby.promotion;
 
 import com.google.protobuf.ByteString;
-import io.picsou.etcd.replication.records.Field;
-import io.picsou.etcd.replication.records.FieldReader;
-import io.picsou.etcd.replication.records.FieldWriter;
+import io.picsou.etcd.replication.codec.Field;
+import io.picsou.etcd.replication.codec.FieldReader;
+import io.picsou.etcd.replication.codec.FieldWriter;
 import java.time.Instant;
 import java.util.List;
 

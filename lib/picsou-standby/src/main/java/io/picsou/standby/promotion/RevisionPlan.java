@@ -3,9 +3,9 @@ package io.picsou.standby.promotion;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.etcd.client.connection.KvClient;
+import io.picsou.etcd.replication.codec.StoredNumber;
 import io.picsou.etcd.replication.lease.SourceFact;
 import io.picsou.etcd.replication.readiness.RevisionGap;
-import io.picsou.etcd.replication.records.StoredNumber;
 import java.util.Locale;
 import java.util.Set;
 

@@ -1,8 +1,8 @@
 package io.picsou.etcd.replication.history;
 
 import com.google.protobuf.ByteString;
-import io.picsou.etcd.replication.records.FieldReader;
-import io.picsou.etcd.replication.records.FieldWriter;
+import io.picsou.etcd.replication.codec.FieldReader;
+import io.picsou.etcd.replication.codec.FieldWriter;
 
 /**
  * The evidence by which a mirror recognizes its source's history. It is stored in the target as

@@ -6,7 +6,7 @@ import com.google.common.collect.Multiset;
 import com.google.protobuf.ByteString;
 import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.keys.KeyIntervals;
-import io.picsou.etcd.replication.records.StoredNumber;
+import io.picsou.etcd.replication.codec.StoredNumber;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;

@@ -1,8 +1,8 @@
 package io.picsou.etcd.replication.lease;
 
 import com.google.protobuf.ByteString;
-import io.picsou.etcd.replication.records.FieldReader;
-import io.picsou.etcd.replication.records.FieldWriter;
+import io.picsou.etcd.replication.codec.FieldReader;
+import io.picsou.etcd.replication.codec.FieldWriter;
 
 /**
  * The stored lease of one key: {@code v1 lease=694d81 created=812}. It is written in the

@@ -1,7 +1,7 @@
 package io.picsou.etcd.replication.lease;
 
 import com.google.protobuf.ByteString;
-import io.picsou.etcd.replication.records.StoredNumber;
+import io.picsou.etcd.replication.codec.StoredNumber;
 
 /**
  * A standby is promoted when its source may be lost, and cannot be asked any more. The promotion

@@ -1,6 +1,8 @@
 package io.picsou.etcd.replication.records;
 
 import com.google.protobuf.ByteString;
+import io.picsou.etcd.replication.codec.FieldReader;
+import io.picsou.etcd.replication.codec.FieldWriter;
 import java.util.Optional;
 
 /**

@@ -3,6 +3,8 @@ package io.picsou.etcd.replication.records;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.common.settings.GeneratedLinkId;
+import io.picsou.etcd.replication.codec.FieldReader;
+import io.picsou.etcd.replication.codec.FieldWriter;
 
 /**
  * The ID of a link of {@code picsou connect}. Each link numbers its entries from 1, so a checkpoint

@@ -3,6 +3,8 @@ package io.picsou.etcd.replication.records;
 import com.google.protobuf.ByteString;
 import io.picsou.etcd.client.LastRevision;
 import io.picsou.etcd.client.keys.KeyText;
+import io.picsou.etcd.replication.codec.FieldReader;
+import io.picsou.etcd.replication.codec.FieldWriter;
 import java.util.List;
 
 /**

@@ -8,6 +8,8 @@ import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.keys.KeyIntervals;
 import io.picsou.etcd.client.keys.ReservedKeys;
 import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.replication.codec.FieldReader;
+import io.picsou.etcd.replication.codec.FieldWriter;
 import java.util.List;
 
 /**

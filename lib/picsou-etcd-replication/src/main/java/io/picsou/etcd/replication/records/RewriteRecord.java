@@ -4,6 +4,8 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.keys.KeyIntervals;
+import io.picsou.etcd.replication.codec.FieldReader;
+import io.picsou.etcd.replication.codec.FieldWriter;
 
 /**
  * Records how far replication has got with writing the old keys of a bumped standby again. It is

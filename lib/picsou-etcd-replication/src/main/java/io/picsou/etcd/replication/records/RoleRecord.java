@@ -1,8 +1,11 @@
 package io.picsou.etcd.replication.records;
 
 import com.google.protobuf.ByteString;
+import io.picsou.etcd.replication.codec.Field;
+import io.picsou.etcd.replication.codec.FieldReader;
+import io.picsou.etcd.replication.codec.FieldReader.Unordered;
+import io.picsou.etcd.replication.codec.FieldWriter;
 import io.picsou.etcd.replication.records.Ancestry.Promotion;
-import io.picsou.etcd.replication.records.FieldReader.Unordered;
 import java.util.List;
 import java.util.Locale;
 

@@ -5,8 +5,5 @@
  * says whether a {@link Scope} of keys is the primary or a standby. A {@link Fence} replaces a
  * checkpoint, so that its writers stop. A {@link SnapshotMarker} in the source declares that the
  * entry of its revision is a {@link SnapshotChunk}.
- *
- * <p>{@link FieldWriter} and {@link FieldReader} are the codec for all values that begin with a
- * version, such as {@code v1}.
  */
 package io.picsou.etcd.replication.records;

@@ -6,8 +6,8 @@ import io.etcd.jetcd.api.RequestOp;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.replication.codec.StoredNumber;
 import io.picsou.etcd.replication.readiness.Storage;
-import io.picsou.etcd.replication.records.StoredNumber;
 import java.time.Duration;
 
 /**

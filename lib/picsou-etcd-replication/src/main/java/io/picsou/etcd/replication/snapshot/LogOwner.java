@@ -2,8 +2,8 @@ package io.picsou.etcd.replication.snapshot;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
-import io.picsou.etcd.replication.records.FieldReader;
-import io.picsou.etcd.replication.records.FieldWriter;
+import io.picsou.etcd.replication.codec.FieldReader;
+import io.picsou.etcd.replication.codec.FieldWriter;
 
 /**
  * Records which connector a log's name belongs to in the source cluster, and the settings that

@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.keys.KeyText;
 import io.picsou.etcd.client.request.Requests;
-import io.picsou.etcd.replication.records.StoredNumber;
+import io.picsou.etcd.replication.codec.StoredNumber;
 import io.picsou.rsm.RsmException;
 import java.time.Duration;
 import org.slf4j.Logger;

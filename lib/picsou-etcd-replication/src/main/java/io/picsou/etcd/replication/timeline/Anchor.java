@@ -2,8 +2,8 @@ package io.picsou.etcd.replication.timeline;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
-import io.picsou.etcd.replication.records.FieldReader;
-import io.picsou.etcd.replication.records.FieldWriter;
+import io.picsou.etcd.replication.codec.FieldReader;
+import io.picsou.etcd.replication.codec.FieldWriter;
 
 /**
  * The digest of a log at a recent revision, as the source cluster stores it. Entries carry digests

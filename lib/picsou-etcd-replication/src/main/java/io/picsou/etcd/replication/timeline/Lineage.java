@@ -2,9 +2,9 @@ package io.picsou.etcd.replication.timeline;
 
 import com.google.protobuf.ByteString;
 import io.picsou.core.entry.Entry;
-import io.picsou.etcd.replication.records.Field;
-import io.picsou.etcd.replication.records.FieldReader;
-import io.picsou.etcd.replication.records.FieldWriter;
+import io.picsou.etcd.replication.codec.Field;
+import io.picsou.etcd.replication.codec.FieldReader;
+import io.picsou.etcd.replication.codec.FieldWriter;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package io.picsou.etcd.replication.timeline;
 
-import io.picsou.etcd.replication.records.Field;
+import io.picsou.etcd.replication.codec.Field;
 import java.util.List;
 import java.util.Locale;
 

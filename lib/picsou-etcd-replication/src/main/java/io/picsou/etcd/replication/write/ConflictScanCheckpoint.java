@@ -7,7 +7,7 @@ import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.keys.KeyText;
 import io.picsou.etcd.client.request.Requests;
-import io.picsou.etcd.replication.records.StoredNumber;
+import io.picsou.etcd.replication.codec.StoredNumber;
 
 /**
  * Stores the target revision up to which a writer had checked for foreign writes when it built its

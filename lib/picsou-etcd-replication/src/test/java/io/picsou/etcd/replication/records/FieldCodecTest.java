@@ -4,6 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import com.google.protobuf.ByteString;
+import io.picsou.etcd.replication.codec.Field;
+import io.picsou.etcd.replication.codec.FieldReader;
+import io.picsou.etcd.replication.codec.FieldWriter;
+import io.picsou.etcd.replication.codec.StoredNumber;
 import io.picsou.etcd.replication.records.RewriteRecord.State;
 import java.util.List;
 import java.util.Locale;

@@ -1,4 +1,4 @@
-package io.picsou.etcd.replication.records;
+package io.picsou.etcd.replication.codec;
 
 import com.google.protobuf.ByteString;
 import io.picsou.etcd.client.keys.KeyText;
@@ -32,7 +32,7 @@ public record Field(String text) {
   }
 
   /** Returns a number that is not negative, and fits into an int. */
-  int count() {
+  public int count() {
     return Integer.parseInt(matching(NUMBER));
   }
 
@@ -40,7 +40,7 @@ public record Field(String text) {
    * Returns a number within limits, whose digits may be of any script. In a locale such as Persian,
    * releases up to 1.9.0 have stored snapshot markers with the digits of that locale.
    */
-  long inAnyDigits(long min, long max) {
+  public long inAnyDigits(long min, long max) {
     long number = Long.parseLong(matching(ANY_DIGITS));
     FieldReader.require(min <= number && number <= max, "a number is out of range");
     return number;
@@ -51,7 +51,7 @@ public record Field(String text) {
     return Long.parseUnsignedLong(idText(), 16);
   }
 
-  String idText() {
+  public String idText() {
     return matching(ID);
   }
 

@@ -1,4 +1,4 @@
-package io.picsou.etcd.replication.records;
+package io.picsou.etcd.replication.codec;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
@@ -65,7 +65,7 @@ public final class FieldReader {
     }
   }
 
-  static void require(boolean condition, String problem) {
+  public static void require(boolean condition, String problem) {
     if (!condition) {
       throw new IllegalArgumentException(problem);
     }
@@ -136,7 +136,7 @@ public final class FieldReader {
     }
 
     /** Returns the first field of that name, which has an empty text if there is none. */
-    Field first(String name) {
+    public Field first(String name) {
       return all(name).stream().findFirst().orElse(new Field(""));
     }
   }

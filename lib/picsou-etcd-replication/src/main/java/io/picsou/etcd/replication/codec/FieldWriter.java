@@ -1,4 +1,4 @@
-package io.picsou.etcd.replication.records;
+package io.picsou.etcd.replication.codec;
 
 import com.google.protobuf.ByteString;
 import io.picsou.etcd.client.keys.KeyText;
@@ -60,7 +60,7 @@ public final class FieldWriter {
     return text(name, nameOf(value));
   }
 
-  static String nameOf(Enum<?> constant) {
+  public static String nameOf(Enum<?> constant) {
     return constant.name().toLowerCase(Locale.ROOT);
   }
 

@@ -1,4 +1,4 @@
-package io.picsou.etcd.replication.records;
+package io.picsou.etcd.replication.codec;
 
 import com.google.protobuf.ByteString;
 
