@@ -8,6 +8,7 @@ import io.picsou.cli.failover.RescueCommand;
 import io.picsou.cli.log.LogCommand;
 import io.picsou.cli.mirror.MirrorCommand;
 import io.picsou.cli.process.ErrorReport;
+import io.picsou.cli.process.StandardOutput;
 import io.picsou.cli.shim.ShimCommand;
 import io.picsou.cli.status.StatusCommand;
 import io.picsou.common.connect.PluginVersion;
@@ -68,9 +69,11 @@ public final class Picsou {
 
   /** Runs the command and ends the process with its exit code. */
   public static void main(String[] args) {
-    // Other programs read the output: it must not depend on the locale.
+    StandardOutput.install();
     PrintWriter out = new PrintWriter(System.out, true, UTF_8);
-    System.exit(commandLine().setOut(out).execute(args));
+    int exitCode = commandLine().setOut(out).execute(args);
+    out.flush();
+    System.exit(StandardOutput.exitCode(exitCode));
   }
 
   /**

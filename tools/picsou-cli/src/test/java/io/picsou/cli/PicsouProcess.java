@@ -49,13 +49,7 @@ public final class PicsouProcess implements AutoCloseable {
       throws IOException {
     Path output = Files.createTempFile(directory, "output", ".txt");
     List<String> command = new ArrayList<>(prefix);
-    List<String> options = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
-    // The launcher sets these too.
-    List<String> all =
-        new ArrayList<>(
-            List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
-    all.addAll(options);
-    command.addAll(new Jvm(classPath, all).command(Picsou.class.getName(), arguments));
+    command.addAll(command(classPath, arguments));
     Process process =
         new ProcessBuilder(command)
             .directory(directory.toFile())
@@ -63,6 +57,21 @@ public final class PicsouProcess implements AutoCloseable {
             .redirectOutput(output.toFile())
             .start();
     return new PicsouProcess(output, process);
+  }
+
+  /** Returns the command line, for a test that redirects the streams itself. */
+  static List<String> command(List<String> arguments) {
+    return command(CLASS_PATH, arguments);
+  }
+
+  private static List<String> command(String classPath, List<String> arguments) {
+    List<String> options = List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1");
+    // The launcher sets these too.
+    List<String> all =
+        new ArrayList<>(
+            List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow"));
+    all.addAll(options);
+    return new Jvm(classPath, all).command(Picsou.class.getName(), arguments);
   }
 
   /** Waits for something that happens while it runs. */

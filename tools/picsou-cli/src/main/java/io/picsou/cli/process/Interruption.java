@@ -61,7 +61,7 @@ public final class Interruption {
     requested = true;
     try {
       if (finished.await(LIMIT_SECONDS, TimeUnit.SECONDS)) {
-        Runtime.getRuntime().halt(exitCode);
+        Runtime.getRuntime().halt(StandardOutput.exitCode(exitCode));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
