@@ -11,6 +11,7 @@ import io.picsou.connect.sink.apply.GapPolicy;
 import io.picsou.connect.sink.apply.ReplicaRetry;
 import io.picsou.connect.sink.topic.Gap;
 import io.picsou.connect.sink.topic.GapTimer;
+import io.picsou.connect.sink.topic.InvalidRecordException;
 import io.picsou.connect.sink.topic.KnownPosition;
 import io.picsou.connect.sink.topic.PartitionCursor;
 import io.picsou.connect.sink.topic.RecordDecoder;
@@ -345,7 +346,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     for (SinkRecord record : records) {
       Frame frame = decoder.toFrame(record);
       if (decoder.rsm().isEmpty()) {
-        throw new ConnectException(
+        throw new InvalidRecordException(
             "%s has no header that names its log. Name the log in the setting %s."
                 .formatted(RecordDecoder.describe(record), RsmSettings.ID));
       }

@@ -17,7 +17,7 @@ abstract class ApplierSinkTasks extends PerPartitionSinkTask {
 
   @Override
   protected final int replicas() {
-    return Integer.parseInt(setting(RsmReplicas.SETTING).strip());
+    return Integer.parseInt(settings().get(RsmReplicas.SETTING).strip());
   }
 
   @Override

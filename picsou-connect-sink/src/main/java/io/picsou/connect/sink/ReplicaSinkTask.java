@@ -19,10 +19,15 @@ import io.picsou.connect.sink.topic.RecordFilter;
 import io.picsou.connect.sink.topic.TopicLog;
 import io.picsou.core.vouch.LogFingerprint;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -30,6 +35,8 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTask;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Reads one replica's copy of a log from its partition. Subclasses pass the entries on. */
 abstract class ReplicaSinkTask extends SinkTask {
@@ -43,6 +50,8 @@ abstract class ReplicaSinkTask extends SinkTask {
   /** The poll timeout while a cursor searches, which takes a step with each batch. */
   static final Duration SEARCH_POLL_TIMEOUT = Duration.ofMillis(100);
 
+  private static final Logger LOG = LoggerFactory.getLogger(ReplicaSinkTask.class);
+
   final LongSupplier nanoTime;
   final SinkTaskMetrics taskMetrics;
   RecordDecoder decoder;
@@ -51,6 +60,9 @@ abstract class ReplicaSinkTask extends SinkTask {
 
   /** This is null while no partition is assigned. */
   PartitionConsumer consumer;
+
+  /** Further partitions of the log's topic, which Kafka cannot remove once they were added. */
+  private final Set<TopicPartition> surplus = new HashSet<>();
 
   private Map<String, String> settings;
 
@@ -126,8 +138,9 @@ abstract class ReplicaSinkTask extends SinkTask {
    */
   @Override
   public final void open(Collection<TopicPartition> partitions) {
-    partitions.forEach(this::assign);
-    partitions.forEach(taskMetrics::open);
+    partitions.stream()
+        .sorted(Comparator.comparingInt(TopicPartition::partition))
+        .forEach(this::assign);
     if (consumer != null) {
       setPaused(false);
     }
@@ -150,21 +163,52 @@ abstract class ReplicaSinkTask extends SinkTask {
                 replicas(),
                 this::position);
       }
+    } else if (!consumer.partition().topic().equals(partition.topic())) {
+      throw severalLogs(partition);
     } else if (!consumer.partition().equals(partition)) {
-      throw new ConnectException(
-          "Partitions %s and %s are both assigned, but a log is one partition of one topic."
-                  .formatted(consumer.partition(), partition)
-              + " Name one topic in the setting topics. If it has a partition for each replica, set"
-              + " rsm.replicas to their number, or leave picsou.replica.id empty in a PicsouSink.");
+      LOG.warn("{} is ignored, because the log is in {}", partition, consumer.partition());
+      surplus.add(partition);
+      return;
     }
+    taskMetrics.open(partition);
+  }
+
+  private ConnectException severalLogs(TopicPartition other) {
+    return new ConnectException(
+        "Partitions %s and %s are both assigned, but a log is one partition of one topic."
+                .formatted(consumer.partition(), other)
+            + " Name one topic in the setting topics. If it has a partition for each replica, set"
+            + " rsm.replicas to their number, or leave picsou.replica.id empty in a PicsouSink.");
+  }
+
+  /**
+   * Drops the records of surplus partitions. An entry there shows that a source has more replicas
+   * than this connector, so that the task may be reading another replica's copy.
+   */
+  private Collection<SinkRecord> withoutSurplus(Collection<SinkRecord> batch) {
+    if (surplus.isEmpty()) {
+      return batch;
+    }
+    List<SinkRecord> own = new ArrayList<>();
+    for (SinkRecord record : batch) {
+      TopicPartition origin =
+          new TopicPartition(record.originalTopic(), record.originalKafkaPartition());
+      if (!surplus.contains(origin)) {
+        own.add(record);
+      } else if (!RecordFilter.isStray(record)) {
+        throw severalLogs(origin);
+      }
+    }
+    return own;
   }
 
   @Override
-  public final void put(Collection<SinkRecord> batch) {
+  public final void put(Collection<SinkRecord> records) {
     if (consumer == null) {
       context.timeout(PerPartitionSinkTask.UNASSIGNED_POLL_MILLIS);
       return;
     }
+    Collection<SinkRecord> batch = withoutSurplus(records);
     dropped.onPut(batch);
     try {
       process(consumer.beginPut(batch));
@@ -180,8 +224,10 @@ abstract class ReplicaSinkTask extends SinkTask {
     if (consumer == null) {
       return Map.of();
     }
-    dropped.onPreCommit(currentOffsets);
-    for (OffsetAndMetadata position : currentOffsets.values()) {
+    Map<TopicPartition, OffsetAndMetadata> positions = new HashMap<>(currentOffsets);
+    positions.keySet().removeAll(surplus);
+    dropped.onPreCommit(positions);
+    for (OffsetAndMetadata position : positions.values()) {
       consumer.onPreCommit(position);
       KnownPosition.of(position).ifPresent(this::onKnownPosition);
     }
@@ -228,6 +274,11 @@ abstract class ReplicaSinkTask extends SinkTask {
   /** The partition is revoked. If it is assigned again, reading starts at the committed offset. */
   @Override
   public final void close(Collection<TopicPartition> partitions) {
+    if (surplus.removeAll(partitions)
+        && consumer != null
+        && !partitions.contains(consumer.partition())) {
+      return;
+    }
     taskMetrics.close();
     positionMetrics.close();
     closeDestination();

@@ -7,6 +7,7 @@ import io.picsou.core.entry.Header;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -34,7 +35,8 @@ public final class FakeWorker implements SinkTaskContext {
   static final TopicPartition PARTITION = new TopicPartition("log", 0);
 
   public final TreeMap<Long, SinkRecord> topic = new TreeMap<>();
-  final List<Long> seeks = new ArrayList<>();
+  public final Set<TopicPartition> pausedPartitions = new HashSet<>();
+  public final List<Long> seeks = new ArrayList<>();
 
   /** The offsets of the records that the task reported as errant. */
   final List<Long> reported = new ArrayList<>();
@@ -241,11 +243,13 @@ public final class FakeWorker implements SinkTaskContext {
 
   @Override
   public void pause(TopicPartition... partitions) {
+    pausedPartitions.addAll(Arrays.asList(partitions));
     paused |= Arrays.asList(partitions).contains(PARTITION);
   }
 
   @Override
   public void resume(TopicPartition... partitions) {
+    pausedPartitions.removeAll(Arrays.asList(partitions));
     paused &= !Arrays.asList(partitions).contains(PARTITION);
   }
 

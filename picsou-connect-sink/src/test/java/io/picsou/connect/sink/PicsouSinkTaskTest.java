@@ -14,7 +14,10 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.record.TimestampType;
 import org.apache.kafka.connect.errors.ConnectException;
+import org.apache.kafka.connect.header.ConnectHeaders;
+import org.apache.kafka.connect.sink.SinkRecord;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
@@ -207,10 +210,56 @@ class PicsouSinkTaskTest {
   }
 
   @Test
-  void refusesSeveralPartitions() {
-    assertThatThrownBy(() -> task.open(Set.of(new TopicPartition("log", 1))))
+  void ignoresASurplusPartitionUnlessASourceWritesToIt() {
+    TopicPartition surplus = new TopicPartition("log", 1);
+    task.open(Set.of(surplus));
+    task.put(List.of(new SinkRecord("log", 1, null, null, null, new byte[1], 0)));
+    worker.append(1, 30);
+    worker.round();
+    assertThat(sender.offered).isEqualTo(30);
+
+    ConnectHeaders headers = new ConnectHeaders(worker.topic.get(0L).headers());
+    SinkRecord entry =
+        new SinkRecord(
+            "log",
+            1,
+            null,
+            null,
+            null,
+            new byte[8],
+            1,
+            null,
+            TimestampType.NO_TIMESTAMP_TYPE,
+            headers);
+    assertThatThrownBy(() -> task.put(List.of(entry))).hasMessageContaining("picsou.replica.id");
+
+    task.close(Set.of(surplus));
+    worker.append(31, 40);
+    worker.round();
+    assertThat(sender.offered).isEqualTo(40);
+    assertThat(openedAt).containsExactly(0L);
+  }
+
+  @Test
+  void sendersLeaveASurplusPartitionUnread() {
+    Map<String, String> settings = new HashMap<>(SETTINGS);
+    settings.remove("picsou.replica.id");
+    PicsouSinkTasks senders = new PicsouSinkTasks();
+    senders.initialize(worker);
+    senders.start(settings);
+    TopicPartition surplus = new TopicPartition("log", 3);
+
+    senders.open(Set.of(surplus));
+    senders.put(List.of());
+
+    assertThat(worker.pausedPartitions).containsExactly(surplus);
+  }
+
+  @Test
+  void refusesSeveralTopics() {
+    assertThatThrownBy(() -> task.open(Set.of(new TopicPartition("other", 0))))
         .isInstanceOf(ConnectException.class)
-        .hasMessageContaining("log-1")
+        .hasMessageContaining("other-0")
         .hasMessageContaining("topics");
   }
 

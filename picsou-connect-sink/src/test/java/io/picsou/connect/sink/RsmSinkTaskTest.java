@@ -90,4 +90,18 @@ class RsmSinkTaskTest {
         .extracting(ConfigValue::name)
         .containsExactly("applier.class");
   }
+
+  @Test
+  void aStrayRecordStopsOnlyItsReplica() {
+    Map<String, String> settings = settings(Files.class.getName());
+    settings.putAll(Map.of("rsm.replicas", "3", "tasks.max", "3"));
+    FakeWorker worker = new FakeWorker();
+    worker.appendStray();
+    RsmSinkTasks task = new RsmSinkTasks();
+    worker.run(task, settings);
+    worker.rounds(2);
+    assertThat(worker.paused).isTrue();
+    assertThat(worker.commit()).isEmpty();
+    task.stop();
+  }
 }

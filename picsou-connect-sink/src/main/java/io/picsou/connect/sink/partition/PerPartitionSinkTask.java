@@ -1,6 +1,8 @@
 package io.picsou.connect.sink.partition;
 
 import io.picsou.common.connect.PluginVersion;
+import io.picsou.connect.sink.topic.InvalidRecordException;
+import io.picsou.transport.StallMetrics;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -15,12 +17,16 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTask;
+import org.apache.kafka.connect.sink.SinkTaskContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Runs a separate task for each partition that the worker assigns. Partition i of the topic is
  * replica i's copy of the log. Partitions are assigned and revoked individually.
+ *
+ * <p>A surplus partition, or one with an invalid record, is paused. If it failed the task, it would
+ * move to each other task in turn, and stop all replicas.
  */
 public abstract class PerPartitionSinkTask extends SinkTask {
   /**
@@ -33,6 +39,8 @@ public abstract class PerPartitionSinkTask extends SinkTask {
   private static final Logger LOG = LoggerFactory.getLogger(PerPartitionSinkTask.class);
 
   private final Map<TopicPartition, SinkTask> tasks = new ConcurrentHashMap<>();
+
+  private final Map<TopicPartition, StoppedPartition> stopped = new ConcurrentHashMap<>();
 
   /** Records of a failed batch that their tasks have accepted. The worker redelivers them. */
   private final Set<SinkRecord> alreadyPut = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -60,9 +68,9 @@ public abstract class PerPartitionSinkTask extends SinkTask {
     return Integer.MAX_VALUE;
   }
 
-  /** Returns a setting of the connector. */
-  protected final String setting(String name) {
-    return settings.get(name);
+  /** Returns the settings of the connector. */
+  protected final Map<String, String> settings() {
+    return settings;
   }
 
   @Override
@@ -136,12 +144,19 @@ public abstract class PerPartitionSinkTask extends SinkTask {
         List<SinkRecord> batch = batches.getOrDefault(each.getKey(), List.of());
         each.getValue().put(batch);
         done.addAll(batch);
+      } catch (InvalidRecordException e) {
+        if (hasOtherReplicas()) {
+          stopReading(each.getKey(), e);
+        } else {
+          failure = e;
+        }
       } catch (RuntimeException e) {
         if (failure == null || failure instanceof RetriableException) {
           failure = e;
         }
       }
     }
+    stopped.values().forEach(each -> each.publish(nanoTime()));
     timeout.apply();
     limitPollIfUnassigned();
     if (commit.isDeferred()) {
@@ -153,6 +168,31 @@ public abstract class PerPartitionSinkTask extends SinkTask {
     }
     alreadyPut.clear();
     buffer.clear();
+  }
+
+  /** Returns whether any replica but one may still run, in this task or in another. */
+  private boolean hasOtherReplicas() {
+    boolean isOnlyTask = settings.getOrDefault("tasks.max", "1").strip().equals("1");
+    return tasks.size() > 1 || (!isOnlyTask && stopped.size() + 1 < replicas());
+  }
+
+  /**
+   * Stops one partition's task as a failure would, so that its next owner reads the record again.
+   */
+  private void stopReading(TopicPartition partition, InvalidRecordException failure) {
+    String reason =
+        "The replica of "
+            + partition
+            + " has stopped until its task restarts: "
+            + failure.getMessage();
+    LOG.error("{}", reason);
+    closeTask(partition);
+    context.pause(partition);
+    // A position before the offset to commit would defer the commits of all partitions.
+    commit.offset(partition).ifPresent(offset -> context.offset(partition, offset));
+    StallMetrics stall =
+        new StallMetrics(settings, partition.partition(), SinkTaskContext.class, context);
+    stopped.put(partition, new StoppedPartition(stall, reason, nanoTime()));
   }
 
   @Override
@@ -176,11 +216,19 @@ public abstract class PerPartitionSinkTask extends SinkTask {
     for (TopicPartition partition : partitions) {
       commit.forget(partition);
       buffer.forget(partition);
-      SinkTask task = tasks.remove(partition);
-      if (task != null) {
-        task.close(List.of(partition));
-        task.stop();
+      closeTask(partition);
+      StoppedPartition stall = stopped.remove(partition);
+      if (stall != null) {
+        stall.close();
       }
+    }
+  }
+
+  private void closeTask(TopicPartition partition) {
+    SinkTask task = tasks.remove(partition);
+    if (task != null) {
+      task.close(List.of(partition));
+      task.stop();
     }
   }
 
@@ -188,5 +236,6 @@ public abstract class PerPartitionSinkTask extends SinkTask {
   @Override
   public final void stop() {
     tasks.values().forEach(SinkTask::stop);
+    stopped.values().forEach(StoppedPartition::close);
   }
 }

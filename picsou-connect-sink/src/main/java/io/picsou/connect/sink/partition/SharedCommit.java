@@ -2,6 +2,7 @@ package io.picsou.connect.sink.partition;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
@@ -19,6 +20,11 @@ final class SharedCommit {
   /** Records the offset at which reading began. Later calls for the partition have no effect. */
   void startsAt(TopicPartition partition, long offset) {
     known.putIfAbsent(partition, new OffsetAndMetadata(offset));
+  }
+
+  /** Returns the offset that is committed for a partition unless its task returns another. */
+  Optional<Long> offset(TopicPartition partition) {
+    return Optional.ofNullable(known.get(partition)).map(OffsetAndMetadata::offset);
   }
 
   /** Forgets a revoked partition. */

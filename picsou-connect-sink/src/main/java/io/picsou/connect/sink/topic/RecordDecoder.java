@@ -10,7 +10,6 @@ import io.picsou.core.vouch.LogFingerprint;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
@@ -49,7 +48,7 @@ public final class RecordDecoder {
   /**
    * Returns the entries in a record: one entry, or several if the record is packed.
    *
-   * @throws ConnectException if the record is invalid
+   * @throws InvalidRecordException if the record is invalid
    */
   public Frame toFrame(SinkRecord record) {
     if (record.headers().lastWithName(EntryHeaders.FRAME) == null) {
@@ -77,7 +76,7 @@ public final class RecordDecoder {
   /**
    * Returns the entry in an unpacked record, without copying its bytes.
    *
-   * @throws ConnectException if the record is invalid
+   * @throws InvalidRecordException if the record is invalid
    */
   public Entry toEntry(SinkRecord record) {
     long sequence = sequence(record);
@@ -98,7 +97,7 @@ public final class RecordDecoder {
   /**
    * Returns the fingerprint of a record's log, which is unknown unless that is a log file.
    *
-   * @throws ConnectException if the header is invalid
+   * @throws InvalidRecordException if the header is invalid
    */
   public LogFingerprint fingerprint(SinkRecord record) {
     var header = record.headers().lastWithName(LogFingerprint.HEADER);
@@ -206,7 +205,7 @@ public final class RecordDecoder {
     }
   }
 
-  private static ConnectException invalid(SinkRecord record, String problem) {
-    return new ConnectException(describe(record) + " " + problem + ".");
+  private static InvalidRecordException invalid(SinkRecord record, String problem) {
+    return new InvalidRecordException(describe(record) + " " + problem + ".");
   }
 }

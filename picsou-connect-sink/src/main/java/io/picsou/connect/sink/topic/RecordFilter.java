@@ -95,7 +95,8 @@ public final class RecordFilter {
     }
   }
 
-  private static boolean isStray(SinkRecord record) {
+  /** Returns whether no Picsou source has written a record. */
+  public static boolean isStray(SinkRecord record) {
     Headers headers = record.headers();
     return headers.lastWithName(EntryHeaders.SEQUENCE) == null
         && headers.lastWithName(EntryHeaders.FRAME) == null;

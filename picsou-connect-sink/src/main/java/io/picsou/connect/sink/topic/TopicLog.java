@@ -126,7 +126,7 @@ public final class TopicLog {
     if (value.matches("\\d{1,18}") && Long.parseLong(value) < entries.first()) {
       return Long.parseLong(value);
     }
-    throw new ConnectException(
+    throw new InvalidRecordException(
         "%s has %s=%s, which is no entry before %d. Check the setting header.converter."
             .formatted(RecordDecoder.describe(record), EntryHeaders.GAP, value, entries.first()));
   }

@@ -4,25 +4,31 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.connect.sink.FakeWorker;
+import io.picsou.connect.sink.topic.InvalidRecordException;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import javax.management.JMException;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.errors.RetriableException;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.sink.SinkTask;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 class PerPartitionSinkTaskTest {
   private static final TopicPartition ZERO = new TopicPartition("log", 0);
   private static final TopicPartition ONE = new TopicPartition("log", 1);
-  private static final Map<String, String> SETTINGS = Map.of("topics", "log");
+  private static final Map<String, String> SETTINGS = Map.of("name", "shared", "topics", "log");
 
   private final FakeWorker worker = new FakeWorker();
   private final Map<Integer, RecordingTask> children = new LinkedHashMap<>();
@@ -101,6 +107,11 @@ class PerPartitionSinkTaskTest {
     tasks.open(List.of(ZERO, ONE));
   }
 
+  @AfterEach
+  void stop() {
+    tasks.stop();
+  }
+
   private static SinkRecord from(int partition, long offset) {
     return new SinkRecord("log", partition, null, null, null, new byte[1], offset);
   }
@@ -141,6 +152,45 @@ class PerPartitionSinkTaskTest {
 
     children.get(1).failure = new ConnectException("broken");
     assertThatThrownBy(() -> tasks.put(List.of())).hasMessage("broken");
+  }
+
+  @Test
+  void anInvalidRecordStallsOnlyItsPartition() throws JMException {
+    MBeanServer server = ManagementFactory.getPlatformMBeanServer();
+    ObjectName stall = new ObjectName("io.picsou:type=stall,connector=\"shared\",partition=0");
+    children.get(0).failure = new InvalidRecordException("a stray record");
+    tasks.put(List.of(from(0, 7), from(0, 8), from(1, 3)));
+    nowNanos += 5_000_000_000L;
+    tasks.put(List.of(from(1, 4)));
+
+    assertThat(children.get(0).stopped).isTrue();
+    assertThat(children.get(1).offsets).containsExactly(3L, 4L);
+    assertThat(worker.pausedPartitions).containsExactly(ZERO);
+    assertThat(worker.seeks).containsExactly(7L);
+    assertThat(tasks.preCommit(offsets(9, 5)))
+        .as("the record is not skipped")
+        .isEqualTo(offsets(7, 5));
+    assertThat((String) server.getAttribute(stall, "Reason")).contains("log-0", "a stray record");
+    assertThat(server.getAttribute(stall, "Seconds")).isEqualTo(5.0);
+
+    tasks.close(List.of(ZERO));
+    tasks.open(List.of(ZERO));
+    assertThat(server.isRegistered(stall)).isFalse();
+    assertThat(worker.pausedPartitions).isEmpty();
+  }
+
+  @Test
+  void anInvalidRecordFailsTheTaskOnlyIfNoOtherReplicaCanBeRunning() {
+    children.values().forEach(each -> each.failure = new InvalidRecordException("a stray record"));
+    assertThatThrownBy(() -> tasks.put(List.of(from(0, 7), from(1, 3))))
+        .hasMessage("a stray record");
+
+    tasks.close(List.of(ZERO, ONE));
+    tasks.start(Map.of("name", "shared", "tasks.max", "2"));
+    tasks.open(List.of(ZERO));
+    children.get(0).failure = new InvalidRecordException("a stray record");
+    tasks.put(List.of(from(0, 7)));
+    assertThat(worker.pausedPartitions).contains(ZERO);
   }
 
   /** A task may have moved the consumer, and would mistake redelivered records for the result. */
