@@ -4,22 +4,33 @@ import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerServiceDefinition;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.grpc.internal.GrpcUtil;
+import io.grpc.netty.NettyServerBuilder;
+import io.picsou.common.settings.HostPort;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;
 import io.picsou.core.cluster.Thresholds;
 import io.picsou.core.protocol.LinkOptions;
+import io.picsou.transport.codec.BatchMarshaller;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.endpoint.SenderEndpoint;
 import java.io.UncheckedIOException;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Checks which peers are accepted and which are refused, over real sockets. */
 @Timeout(60)
@@ -153,6 +164,39 @@ class ConnectionIT {
           .hasMessageContaining("cannot listen on localhost:" + first.port())
           .hasMessageContaining("picsou.receiving.replicas")
           .hasMessageContaining("picsou.listen");
+    }
+  }
+
+  /** The server fails each call as gRPC does when a proxy answers in the receiver's place. */
+  @ParameterizedTest
+  @CsvSource({
+    "400, refused",
+    "403, refused",
+    "413, refused",
+    "429, not reachable",
+    "502, not reachable"
+  })
+  void theStatusOfAProxyIsNamed(int status, String state) throws Exception {
+    ServerServiceDefinition service =
+        ServerServiceDefinition.builder(BatchMarshaller.EXCHANGE.getServiceName())
+            .addMethod(
+                BatchMarshaller.EXCHANGE,
+                (call, headers) -> {
+                  call.close(GrpcUtil.httpStatusToGrpcStatus(status), new Metadata());
+                  return new ServerCall.Listener<>() {};
+                })
+            .build();
+    HostPort address = HostPort.parse(link.receiving().replicas().get(0).address());
+    Server proxy =
+        NettyServerBuilder.forAddress(new InetSocketAddress(address.host(), address.port()))
+            .addService(service)
+            .build()
+            .start();
+    try (SenderEndpoint sender = SenderEndpoint.open(link, 0, options, 0)) {
+      awaitStatus(sender, state + ": a proxy has answered with HTTP status " + status);
+      assertThat(sender.failure()).isNull();
+    } finally {
+      proxy.shutdownNow().awaitTermination();
     }
   }
 }

@@ -225,15 +225,28 @@ final class MirrorWriter implements AutoCloseable {
    * split. Until the last of these transactions, the old checkpoint stays, flagged as partial.
    */
   void write(MirrorCheckpoint next, ChangeSet changes) throws InterruptedException {
-    List<ChangeSet> requests = changes.split(MAX_REQUEST_BYTES);
-    for (int i = 0; i < requests.size(); i++) {
-      MirrorCheckpoint written = i == requests.size() - 1 ? next : checkpoint.asPartial();
-      Outcome outcome;
-      do {
-        failOnForeignWrites();
-        outcome = commit(written, requests.get(i), writer.noForeignWrite(requests.get(i)));
-      } while (outcome == Outcome.REFUSED);
+    List<ChangeSet> requests = new ArrayList<>(changes.split(MAX_REQUEST_BYTES));
+    while (!requests.isEmpty()) {
+      failOnForeignWrites();
+      MirrorCheckpoint written = requests.size() == 1 ? next : checkpoint.asPartial();
+      ChangeSet request = requests.remove(0);
+      try {
+        if (commit(written, request, writer.noForeignWrite(request)) == Outcome.REFUSED) {
+          requests.add(0, request);
+        }
+      } catch (TooLargeException e) {
+        requests.addAll(0, e.mayFitNow() ? List.of(request) : halve(request, e));
+      }
     }
+  }
+
+  /** Splits changes that the target or its proxy has refused for their size. */
+  private static List<ChangeSet> halve(ChangeSet refused, TooLargeException refusal) {
+    List<ChangeSet> parts = refused.split(refused.bytes() / 2);
+    if (parts.size() == 1) {
+      throw refusal.fatal();
+    }
+    return parts;
   }
 
   /**
@@ -250,13 +263,16 @@ final class MirrorWriter implements AutoCloseable {
       throws InterruptedException {
     failOnForeignWrites();
     KeyIntervals compared = between(from, end);
-    List<ChangeSet> requests = changes.split(MAX_REQUEST_BYTES);
-    if (requests.size() > 1) {
-      // The condition on the interval would fail on the keys that the first transaction writes.
-      write(next, changes);
-      return true;
+    if (changes.split(MAX_REQUEST_BYTES).size() == 1) {
+      try {
+        return commit(next, changes, writer.unchangedSince(compared, revision)) == Outcome.WRITTEN;
+      } catch (TooLargeException e) {
+        context.log("the target needs smaller transactions: " + e.getMessage());
+      }
     }
-    return commit(next, changes, writer.unchangedSince(compared, revision)) == Outcome.WRITTEN;
+    // The condition on the interval would fail on the keys that the first transaction writes.
+    write(next, changes);
+    return true;
   }
 
   private KeyIntervals between(ByteString from, ByteString end) {
@@ -295,8 +311,13 @@ final class MirrorWriter implements AutoCloseable {
     return writer.fits(bytes);
   }
 
+  /** See {@link CheckpointedWriter#maxStepBytes}. */
+  long maxStepBytes() {
+    return writer.maxStepBytes();
+  }
+
   private Outcome commit(MirrorCheckpoint next, ChangeSet changes, List<Compare> conditions)
-      throws InterruptedException {
+      throws InterruptedException, TooLargeException {
     String evidence = history.format(next.lease());
     if (!evidence.equals(storedHistory)
         && changes.size() == 1
@@ -310,7 +331,7 @@ final class MirrorWriter implements AutoCloseable {
             : List.of(Requests.put(range.stateKeys().history(), ByteString.copyFromUtf8(evidence)));
     ByteString text = ByteString.copyFromUtf8(next.toString());
     Outcome outcome =
-        writer.write("a transaction of the mirror", text, changes, conditions, bookkeeping);
+        writer.tryWrite("a transaction of the mirror", text, changes, conditions, bookkeeping);
     if (outcome == Outcome.MOVED) {
       throw new TakenOverException();
     }

@@ -26,10 +26,7 @@ import java.util.stream.Collectors;
  * one batch at a time. Not thread-safe.
  */
 final class RangeSynchronizer implements AutoCloseable {
-  /** A batch ends when its changes reach this size, which its last value can exceed. */
-  private static final long BATCH_BYTES = 512 << 10;
-
-  /** Replaces {@link #BATCH_BYTES} once the writer allows transactions of this size. */
+  /** A batch ends at this size if the writer allows that. Its last value can exceed the size. */
   private static final long LARGE_BATCH_BYTES = 1 << 20;
 
   private final ClusterClient source;
@@ -154,7 +151,7 @@ final class RangeSynchronizer implements AutoCloseable {
      */
     ByteString next(ChangeSet changes) throws InterruptedException {
       LeaseLedger ledger = target.leases();
-      long batchBytes = target.fits(LARGE_BATCH_BYTES) ? LARGE_BATCH_BYTES : BATCH_BYTES;
+      long batchBytes = target.fits(LARGE_BATCH_BYTES) ? LARGE_BATCH_BYTES : target.maxStepBytes();
       ByteString end = diff.addNext(changes, ledger, () -> changes.bytes() >= batchBytes);
       context.recordCompared(diff.cursor().takeCount(), source.keysLeft());
       return end;

@@ -345,7 +345,7 @@ final class PromotionPlan {
     if (largest != null && !limits.fits(LeaseRestorer.size(records, largest))) {
       objections.add(
           Objection.of(
-              "The key %s is too large to be created again. Raise its --max-request-bytes."
+              "The key %s is too large to be created again. Raise its --max-request-bytes, or the limit of a proxy before it."
                   .formatted(KeyText.of(largest.key())),
               Skip.ORDER));
     }

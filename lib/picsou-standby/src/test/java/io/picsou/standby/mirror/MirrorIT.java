@@ -9,6 +9,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
+import io.picsou.etcd.client.EtcdClient;
+import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.replication.records.MirrorCheckpoint;
 import io.picsou.etcd.replication.write.ChangeSet;
 import io.picsou.rsm.RsmException;
@@ -367,5 +369,24 @@ class MirrorIT {
         .hasMessageContaining("has deleted mirrored keys of the target, such as deleted/2");
     MirrorRun.sync(MirrorRun.replacing(both.below("deleted/")));
     both.assertEqual("deleted/");
+  }
+
+  @Test
+  void splitsTransactionsThatTheTargetRefusesForTheirSize(@TempDir Path own) throws Exception {
+    String value = "v".repeat(2_000);
+    both.source.txn(IntStream.range(0, BATCH).mapToObj(i -> putOp("small/" + i, value)).toList());
+    try (EtcdCluster small = EtcdCluster.start(own, 1, "--max-request-bytes=40000");
+        EtcdClient target = small.client(0)) {
+      MirrorSettings settings =
+          MirrorRun.settings(both.from.endpoints(), small.endpoints(), "small/", "small/");
+      MirrorRun.sync(settings);
+      both.source.txn(
+          IntStream.range(0, BATCH).mapToObj(i -> putOp("small/" + i, value + i)).toList());
+      MirrorRun.sync(settings);
+      assertThat(data(target, "small/")).hasSize(BATCH).isEqualTo(data(both.source, "small/"));
+
+      both.source.put("small/large", "v".repeat(50_000));
+      assertThatThrownBy(() -> MirrorRun.sync(settings)).hasMessageContaining("too large");
+    }
   }
 }

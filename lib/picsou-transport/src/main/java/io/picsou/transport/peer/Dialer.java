@@ -5,6 +5,7 @@ import io.grpc.ClientCall;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.grpc.stub.ClientCalls;
+import io.picsou.common.ProxyResponse;
 import io.picsou.common.settings.HostPort;
 import io.picsou.core.protocol.Side;
 import io.picsou.transport.ConnectionOptions;
@@ -19,6 +20,7 @@ import io.picsou.transport.grpc.TlsMismatch;
 import io.picsou.transport.handshake.HandshakeValidator;
 import io.picsou.transport.handshake.PeerText;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -41,6 +43,10 @@ final class Dialer implements PeerSession.Owner {
   private static final String TLS_REMEDY =
       "; give both ends the same picsou.secret, or certificates that they trust in picsou.ssl.* or"
           + " picsou.tls.*";
+
+  /** Once a response has begun, a proxy can only reset the stream, without an HTTP status. */
+  private static final String RESET_REMEDY =
+      "; if a proxy is before the receiver, check its log, and lift its limit on the size of requests";
 
   private static final Logger LOG = LoggerFactory.getLogger(Dialer.class);
 
@@ -281,6 +287,10 @@ final class Dialer implements PeerSession.Owner {
   }
 
   private static boolean isRefusal(Status status) {
+    Optional<ProxyResponse> proxy = ProxyResponse.of(status);
+    if (proxy.isPresent()) {
+      return proxy.get().isPermanent();
+    }
     return switch (status.getCode()) {
       case FAILED_PRECONDITION,
           INVALID_ARGUMENT,
@@ -334,6 +344,10 @@ final class Dialer implements PeerSession.Owner {
   }
 
   private static String describe(Status status) {
+    Optional<ProxyResponse> proxy = ProxyResponse.of(status);
+    if (proxy.isPresent()) {
+      return proxy.get() + "; " + proxy.get().remedy();
+    }
     // Only the first line of gRPC's description is readable for users.
     String text =
         status.getDescription() == null
@@ -341,6 +355,7 @@ final class Dialer implements PeerSession.Owner {
             : status.getDescription().lines().findFirst().orElse("");
     String fullText =
         status.getCause() == null ? text : text + ": " + status.getCause().getMessage();
-    return PeerText.safe(fullText, PeerText.MESSAGE_CHARACTERS);
+    boolean isReset = status.getCode() == Status.Code.INTERNAL && text.startsWith("RST_STREAM");
+    return PeerText.safe(fullText, PeerText.MESSAGE_CHARACTERS) + (isReset ? RESET_REMEDY : "");
   }
 }

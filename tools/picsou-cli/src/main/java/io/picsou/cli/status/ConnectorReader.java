@@ -8,6 +8,7 @@ import io.picsou.standby.pair.rest.RestResponse;
 import io.picsou.standby.pair.rest.UnreachableException;
 import io.picsou.transport.handshake.LinkTls;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,8 +24,19 @@ final class ConnectorReader {
 
   private final ConnectClient client;
 
-  ConnectorReader(ConnectClient client) {
+  private final Duration retryLimit;
+
+  /**
+   * @param retryLimit for how long a request is repeated that a proxy or a starting worker has
+   *     failed
+   */
+  ConnectorReader(ConnectClient client, Duration retryLimit) {
     this.client = client;
+    this.retryLimit = retryLimit;
+  }
+
+  private RestResponse send(Request request) throws UnreachableException, InterruptedException {
+    return client.retry(request, retryLimit, response -> false, reason -> {});
   }
 
   /**
@@ -38,7 +50,7 @@ final class ConnectorReader {
     if (!all.isSuccess() || !all.isObject()) {
       throw new IOException(all.isSuccess() ? "it is not a Connect worker" : all.error());
     }
-    String kafka = client.send(Request.get("/")).worker().kafkaCluster();
+    String kafka = send(Request.get("/")).worker().kafkaCluster();
     List<Callable<ConnectorStatus>> reads = new ArrayList<>();
     for (RegisteredConnector each : all.connectors(all).values()) {
       if (kind(each) != null) {
@@ -63,22 +75,21 @@ final class ConnectorReader {
    */
   private RestResponse list() throws IOException, InterruptedException {
     Request list = Request.get("/connectors?expand=status&expand=info");
-    RestResponse first = client.send(list);
+    RestResponse first = send(list);
     if (!first.isSuccess()
         || !first.isObject()
         || first.connectors(first).values().stream().anyMatch(each -> kind(each) != null)) {
       return first;
     }
-    RestResponse startup = client.send(ConnectClient.STARTUP_CHECK);
-    return startup.isServerError() ? startup : client.send(list);
+    RestResponse startup = send(ConnectClient.STARTUP_CHECK);
+    return startup.isServerError() ? startup : send(list);
   }
 
   /** Fetches a connector's offsets. They are unavailable during a rebalance. */
   private CommittedOffsets offsets(RegisteredConnector connector)
       throws UnreachableException, InterruptedException {
     Request request = Request.get(ConnectClient.connectorPath(connector.name()) + "/offsets");
-    return client
-        .send(request)
+    return send(request)
         .offsets()
         .map(all -> new CommittedOffsets(true, all))
         .orElse(CommittedOffsets.UNKNOWN);

@@ -202,7 +202,7 @@ public final class StatusCommand implements Callable<Integer> {
       ConnectClient client = new ConnectClient(List.of(address(worker)), security, timeout);
       queries.put(
           "Worker " + WorkerAddress.redact(worker),
-          () -> new ConnectorReader(client).connectors(committed));
+          () -> new ConnectorReader(client, timeout.dividedBy(2)).connectors(committed));
     }
     return queries;
   }

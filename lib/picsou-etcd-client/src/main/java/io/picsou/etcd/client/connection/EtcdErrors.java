@@ -2,6 +2,7 @@ package io.picsou.etcd.client.connection;
 
 import com.google.common.base.Throwables;
 import io.grpc.Status;
+import io.picsou.common.ProxyResponse;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.rsm.RsmException;
 import java.time.Duration;
@@ -127,6 +128,24 @@ public final class EtcdErrors {
   }
 
   /**
+   * Returns the response of an HTTP proxy with a code of its own. gRPC's own codes and the proxy's
+   * error page could be mistaken for errors of etcd, such as a missing permission. Any other status
+   * is returned as it is.
+   */
+  static Status translateHttp(Status status) {
+    return ProxyResponse.of(status)
+        .map(response ->
+            (response.isPermanent() ? Status.FAILED_PRECONDITION : Status.UNAVAILABLE)
+                .withDescription(response.toString()))
+        .orElse(status);
+  }
+
+  /** Returns whether a proxy has rejected the request permanently. */
+  public static boolean isRefusedByProxy(Status status) {
+    return ProxyResponse.of(status).filter(ProxyResponse::isPermanent).isPresent();
+  }
+
+  /**
    * Converts a failed authentication into the status of the call that needed it, because gRPC does
    * not let credentials pass on every status code.
    */
@@ -177,8 +196,8 @@ public final class EtcdErrors {
 
   /**
    * Returns whether a retry cannot succeed, because the request or the configuration is wrong. A
-   * failed precondition is not permanent: a learner can become a voter, and a starting member
-   * becomes ready.
+   * failed precondition of etcd is not permanent: a learner can become a voter, and a starting
+   * member becomes ready.
    */
   public static boolean isPermanent(Status status) {
     return switch (status.getCode()) {
@@ -187,15 +206,20 @@ public final class EtcdErrors {
       case RESOURCE_EXHAUSTED -> contains(status, "larger than max");
       case NOT_FOUND -> contains(status, "lease not found");
       case UNAUTHENTICATED -> contains(status, LOGIN_REFUSED);
+      case FAILED_PRECONDITION -> isRefusedByProxy(status);
       default -> false;
     };
   }
 
-  /** Returns whether etcd has rejected a request for its size or its number of operations. */
+  /**
+   * Returns whether etcd or a proxy has rejected a request for its size or its number of
+   * operations.
+   */
   public static boolean exceedsLimit(Status status) {
     return contains(status, "too many operations")
         || contains(status, "request is too large")
-        || contains(status, "larger than max");
+        || contains(status, "larger than max")
+        || ProxyResponse.of(status).filter(ProxyResponse::isTooLarge).isPresent();
   }
 
   /** Returns whether the text of a failure contains these lowercase words. */
@@ -241,7 +265,12 @@ public final class EtcdErrors {
           text(status), what + " is not possible any more: " + text(status));
     }
     return new RsmException(
-        what + " was refused by etcd " + by + ": " + text(status) + advice(status),
+        what
+            + (isRefusedByProxy(status) ? " has not reached etcd " : " was refused by etcd ")
+            + by
+            + ": "
+            + text(status)
+            + advice(status),
         false,
         status.asException());
   }
@@ -254,10 +283,14 @@ public final class EtcdErrors {
 
   /** Returns the advice for an error with a leading semicolon, or an empty string. */
   private static String advice(Status status) {
-    return ADVICE.stream()
-        .filter(advice -> contains(status, advice.words()))
-        .findFirst()
-        .map(advice -> "; " + advice.text())
+    return ProxyResponse.of(status)
+        .map(ProxyResponse::remedy)
+        .or(() ->
+            ADVICE.stream()
+                .filter(advice -> contains(status, advice.words()))
+                .findFirst()
+                .map(Advice::text))
+        .map(text -> "; " + text)
         .orElse("");
   }
 

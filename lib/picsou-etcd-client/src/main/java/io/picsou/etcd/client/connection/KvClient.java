@@ -21,7 +21,6 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -69,6 +68,12 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
 
   /** The request that has no final result yet, or null. */
   private Object pendingRequest;
+
+  /** The responses so far if the pending request is a list, or null. */
+  private ConcurrentRequests<?> pendingBatch;
+
+  /** How many of those requests had succeeded at the last failure. */
+  private long batchSuccesses;
 
   /** The limit with which the pending read was last sent. */
   private long pageLimit;
@@ -170,7 +175,8 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   }
 
   /**
-   * Sends several transactions at once, in no particular order. A retry sends all of them again.
+   * Sends several transactions at once, in no particular order. A retry sends only those without a
+   * response.
    */
   public List<TxnResponse> calls(String what, List<TxnRequest> requests)
       throws InterruptedException {
@@ -244,7 +250,19 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
     return call(
         what,
         requests,
-        member -> all(requests.stream().map(each -> send.apply(member, each)).toList()));
+        member ->
+            this.<A>concurrentRequests(requests.size())
+                .send(index -> send.apply(member, requests.get(index))));
+  }
+
+  /** Returns the responses so far if the pending request is repeated, and otherwise none. */
+  @SuppressWarnings("unchecked") // Equal requests are sent by the same function.
+  private <A> ConcurrentRequests<A> concurrentRequests(int count) {
+    if (pendingBatch == null) {
+      pendingBatch = new ConcurrentRequests<>(count);
+      batchSuccesses = 0;
+    }
+    return (ConcurrentRequests<A>) pendingBatch;
   }
 
   private ListenableFuture<RangeResponse> rangeUnlessCompacted(
@@ -264,20 +282,6 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
           throw failure;
         },
         MoreExecutors.directExecutor());
-  }
-
-  /** Like {@link Futures#allAsList}, but does not log when several futures fail. */
-  private static <T> ListenableFuture<List<T>> all(List<ListenableFuture<T>> futures) {
-    return Futures.whenAllComplete(futures)
-        .call(
-            () -> {
-              List<T> done = new ArrayList<>();
-              for (ListenableFuture<T> each : futures) {
-                done.add(Futures.getDone(each));
-              }
-              return done;
-            },
-            MoreExecutors.directExecutor());
   }
 
   /**
@@ -306,6 +310,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
         cancelPending();
         repeated = request.equals(pendingRequest);
         pendingRequest = request;
+        pendingBatch = repeated ? pendingBatch : null;
         pendingResponse = send.apply(members.get(selector.current()));
       }
       try {
@@ -364,6 +369,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   private void onCompleted() {
     hasContact = true;
     pendingRequest = null;
+    pendingBatch = null;
     pendingResponse = null;
     lastFailure = null;
     backoff.succeeded();
@@ -384,6 +390,10 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
       responseAllowanceBytes =
           Math.min(
               MAX_RESPONSE_ALLOWANCE, Math.max(MIN_RESPONSE_ALLOWANCE, 2 * responseAllowanceBytes));
+    }
+    if (pendingBatch != null && pendingBatch.successes() > batchSuccesses) {
+      batchSuccesses = pendingBatch.successes();
+      backoff.succeeded();
     }
     long now = System.nanoTime();
     retryAtNanos = now + backoff.failed(now);

@@ -120,11 +120,15 @@ public final class LeaseClient implements AutoCloseable {
    */
   public Map<Long, Long> renew(List<Long> ids) throws InterruptedException {
     Map<Long, Long> ttls = new HashMap<>();
+    List<List<Long>> streams = Lists.partition(ids, 1 + ids.size() / RENEWAL_STREAMS);
+    // A retry renews all leases again, because an earlier renewal may be older than their TTLs.
     requests
-        .callAll(
+        .call(
             "renewing leases",
-            Lists.partition(ids, 1 + ids.size() / RENEWAL_STREAMS),
-            (member, each) -> member.keepAlive(each, RENEWAL_TIMEOUT))
+            streams,
+            member ->
+                new ConcurrentRequests<Map<Long, Long>>(streams.size())
+                    .send(index -> member.keepAlive(streams.get(index), RENEWAL_TIMEOUT)))
         .forEach(ttls::putAll);
     return ttls;
   }

@@ -15,7 +15,8 @@ import java.util.concurrent.ThreadLocalRandom;
 /**
  * Makes {@code etcd grpc-proxy} answer the calls of one channel as a member would. The proxy
  * reports etcd's errors with the status UNKNOWN, and serves serializable reads from a cache that
- * misses the writes of other clients. Thread-safe.
+ * misses the writes of other clients. It also translates the responses of HTTP proxies.
+ * Thread-safe.
  */
 final class ProxyInterceptor implements ClientInterceptor {
   private volatile boolean sawProxy;
@@ -50,7 +51,7 @@ final class ProxyInterceptor implements ClientInterceptor {
         if (restored.getCode() != status.getCode()) {
           sawProxy = true;
         }
-        super.onClose(restored, trailers);
+        super.onClose(EtcdErrors.translateHttp(restored), trailers);
       }
     };
   }

@@ -10,6 +10,7 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.etcd.client.connection.EtcdErrors;
 import io.picsou.etcd.client.connection.EtcdMember;
 import io.picsou.etcd.client.connection.MemberMetrics;
 import java.time.Duration;
@@ -127,7 +128,11 @@ public record Storage(
     return Futures.catchingAsync(
         request,
         StatusRuntimeException.class,
-        e -> e.getStatus().getCode() == Status.Code.PERMISSION_DENIED ? fallback.get() : request,
+        e ->
+            e.getStatus().getCode() == Status.Code.PERMISSION_DENIED
+                    || EtcdErrors.isRefusedByProxy(e.getStatus())
+                ? fallback.get()
+                : request,
         directExecutor());
   }
 

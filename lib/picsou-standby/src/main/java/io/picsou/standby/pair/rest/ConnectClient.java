@@ -3,8 +3,11 @@ package io.picsou.standby.pair.rest;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.google.common.base.Throwables;
+import com.google.common.collect.Comparators;
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.ProtocolException;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.net.http.HttpClient;
@@ -19,8 +22,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
@@ -28,6 +33,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSession;
 
 /**
@@ -61,6 +67,9 @@ public final class ConnectClient {
   private final Duration timeout;
   private final HttpClient http;
 
+  /** The addresses that have sent any response, which proves that their scheme and TLS fit. */
+  private final Set<WorkerAddress> responsive = ConcurrentHashMap.newKeySet();
+
   /** The worker that responded last, which is asked first. */
   private volatile int preferred;
 
@@ -89,8 +98,8 @@ public final class ConnectClient {
 
   /**
    * Sends an idempotent request until its response is final or the time is up. Workers that cannot
-   * be reached are not waited for, but a worker that is starting is, and so is a gateway that
-   * answers with 502, 503 or 504.
+   * be reached are not waited for, but a worker that is starting is, and so is a proxy that answers
+   * with a temporary status, such as 429 or 503, or that closes a connection.
    *
    * @param temporary whether the same request may get a better response later
    * @param waiting takes the reason for each repetition
@@ -102,6 +111,7 @@ public final class ConnectClient {
 
     while (true) {
       String reason;
+      Duration pause = RETRY_BACKOFF;
       try {
         RestResponse response = send(request);
         if (!temporary.test(response) || System.nanoTime() - start > limit.toNanos()) {
@@ -109,13 +119,15 @@ public final class ConnectClient {
         }
         reason = response.error();
       } catch (UnreachableException e) {
-        if (!e.isTemporary() || System.nanoTime() - start > limit.toNanos()) {
+        Duration left = limit.minusNanos(System.nanoTime() - start);
+        if (!e.isTemporary() || e.retryAfter().compareTo(left) > 0) {
           throw e;
         }
         reason = e.getMessage();
+        pause = Comparators.max(pause, e.retryAfter());
       }
       waiting.accept(reason);
-      Thread.sleep(RETRY_BACKOFF.toMillis());
+      Thread.sleep(pause.toMillis());
     }
   }
 
@@ -129,7 +141,8 @@ public final class ConnectClient {
   public RestResponse send(Request request) throws UnreachableException, InterruptedException {
     List<String> reasons = new ArrayList<>();
     RestResponse failure = null;
-    boolean isTemporary = false;
+    // Each address that may answer later adds the time for which it asks the client to wait.
+    List<Duration> pauses = new ArrayList<>();
     int first = preferred;
     for (int i = 0; i < workers.size(); i++) {
       int index = (first + i) % workers.size();
@@ -143,19 +156,25 @@ public final class ConnectClient {
         if (response.isConnectError()) {
           failure = response;
         }
-        isTemporary |= response.isGatewayError();
         reasons.add(reason(worker, response.error()));
       } catch (UnreachableException e) {
-        isTemporary |= e.isTemporary();
+        if (e.isTemporary()) {
+          pauses.add(e.retryAfter());
+        }
         reasons.add(reason(worker, e.getMessage()));
       } catch (IOException e) {
-        isTemporary |=
-            e instanceof HttpTimeoutException && !(e instanceof HttpConnectTimeoutException);
+        if ((e instanceof HttpTimeoutException && !(e instanceof HttpConnectTimeoutException))
+            || (e instanceof ClosedException && responsive.contains(worker))) {
+          pauses.add(Duration.ZERO);
+        }
         reasons.add(reason(worker, describe(e)));
       }
     }
     if (failure == null) {
-      throw new UnreachableException(String.join("; ", reasons), isTemporary);
+      throw new UnreachableException(
+          String.join("; ", reasons),
+          !pauses.isEmpty(),
+          pauses.stream().min(Duration::compareTo).orElse(Duration.ZERO));
     }
     return failure;
   }
@@ -209,14 +228,29 @@ public final class ConnectClient {
     for (int redirects = 0; redirects <= MAX_REDIRECTS; redirects++) {
       String credentials = worker.login() == null ? login : worker.login();
       boolean trusted = isTrusted(uri);
-      HttpResponse<String> response = exchange(uri, request, trusted ? credentials : null);
+      HttpResponse<String> response = exchangeOrRepeat(uri, request, trusted ? credentials : null);
+      responsive.add(worker);
       Optional<String> location = response.headers().firstValue("Location");
       if (location.isEmpty() || !REDIRECTS.contains(response.statusCode())) {
-        return new RestResponse(response.statusCode(), response.body());
+        RestResponse result = new RestResponse(response.statusCode(), response.body());
+        if (result.isTemporaryProxyError()) {
+          throw new UnreachableException(result.error(), true, retryAfter(response));
+        }
+        return result;
       }
       uri = target(uri, location.get(), credentials != null || request.body() != null);
     }
     throw new IOException("too many redirects, the last one to " + withoutQuery(uri));
+  }
+
+  /** Reads the header in its usual form, a number of seconds. */
+  private static Duration retryAfter(HttpResponse<?> response) {
+    return response
+        .headers()
+        .firstValue("Retry-After")
+        .filter(seconds -> seconds.matches("\\d{1,9}"))
+        .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)))
+        .orElse(Duration.ZERO);
   }
 
   /**
@@ -250,6 +284,16 @@ public final class ConnectClient {
     return WorkerAddress.redact(uri.toString().replaceFirst("[?#].*", ""));
   }
 
+  /** HTTP lets a proxy close a connection at any time. Java repeats only a GET by itself. */
+  private HttpResponse<String> exchangeOrRepeat(URI uri, Request request, String credentials)
+      throws IOException, InterruptedException {
+    try {
+      return exchange(uri, request, credentials);
+    } catch (ClosedException e) {
+      return exchange(uri, request, credentials);
+    }
+  }
+
   private HttpResponse<String> exchange(URI uri, Request request, String credentials)
       throws IOException, InterruptedException {
     HttpRequest.Builder built =
@@ -271,11 +315,36 @@ public final class ConnectClient {
     try {
       return response.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException e) {
-      throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+      if (e.getCause() instanceof IOException cause) {
+        throw isClosed(cause) ? new ClosedException(cause) : cause;
+      }
+      throw new IOException(e.getCause());
     } catch (TimeoutException e) {
       throw new HttpTimeoutException("no response within " + timeout.toSeconds() + " s");
     } finally {
       response.cancel(true);
+    }
+  }
+
+  /** Java has a type for each failure of an exchange, except for a connection that has ended. */
+  private static boolean isClosed(IOException failure) {
+    return Throwables.getCausalChain(failure).stream()
+        .noneMatch(each ->
+            each instanceof ConnectException
+                || each instanceof HttpTimeoutException
+                || each instanceof SSLException
+                || each instanceof ProtocolException);
+  }
+
+  /** The connection has ended before the response was complete. */
+  private static final class ClosedException extends IOException {
+    private static final long serialVersionUID = 1;
+
+    ClosedException(IOException cause) {
+      super(
+          "the worker or a proxy has closed the connection: "
+              + Objects.toString(cause.getMessage(), cause.toString()),
+          cause);
     }
   }
 

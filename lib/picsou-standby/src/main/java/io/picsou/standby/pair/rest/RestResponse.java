@@ -5,6 +5,7 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import io.picsou.common.ProxyResponse;
 import io.picsou.standby.pair.rest.RegisteredConnector.Task;
 import java.util.List;
 import java.util.Map;
@@ -41,9 +42,12 @@ public record RestResponse(int status, String body) {
     return status / 100 == 5;
   }
 
-  /** Whether a gateway reports that it has not reached a worker. */
-  boolean isGatewayError() {
-    return status == 502 || status == 503 || status == 504;
+  /**
+   * Whether a proxy has failed the request for now, for example because it has not reached a worker
+   * or limits the rate.
+   */
+  boolean isTemporaryProxyError() {
+    return status >= 400 && !isConnectError() && !new ProxyResponse(status).isPermanent();
   }
 
   /** Whether the login lacks the permission for the request. */
@@ -87,10 +91,23 @@ public record RestResponse(int status, String body) {
             : message.substring(0, Math.min(message.length(), MESSAGE_CHARACTERS));
     return switch (status) {
       case UNAUTHORIZED, FORBIDDEN ->
-          text + ". Check the REST user, its password and its permissions";
-      case NOT_FOUND -> isConnectError() ? text : text + ". Check the path in the address";
-      default -> text;
+          text
+              + ". Check the REST user, its password and its permissions"
+              + (isConnectError() ? "" : ", also at any proxy");
+      case NOT_FOUND ->
+          isConnectError()
+              ? text
+              : text + ". Check the path in the address, and the routes of any proxy";
+      default ->
+          isSuccess() || isConnectError() || isJettyError()
+              ? text
+              : proxyError(message.isEmpty() ? "" : " (" + text + ")");
     };
+  }
+
+  private String proxyError(String detail) {
+    ProxyResponse proxy = new ProxyResponse(status);
+    return proxy + detail + (proxy.isPermanent() ? "; " + proxy.remedy() : "");
   }
 
   public boolean isObject() {

@@ -48,7 +48,20 @@ class ConnectClientTest {
     String elsewhere = "http://localhost:" + server.getAddress().getPort() + "/worker/connectors";
     switch (base) {
       case "down" -> send(exchange, 503, "no healthy upstream");
-      case "502", "503", "504" ->
+      case "limited" -> {
+        exchange.getResponseHeaders().set("Retry-After", "3600");
+        send(exchange, 429, "slow down");
+      }
+      case "closing" -> {
+        if (requests.size() % 4 == 2) {
+          send(exchange, 200, "{}");
+        } else {
+          exchange.close();
+        }
+      }
+      case "closed" -> exchange.close();
+      case "400", "403", "405", "413", "501" -> send(exchange, Integer.parseInt(base), "<html>");
+      case "408", "429", "500", "502", "503", "504" ->
           send(exchange, requests.size() == 1 ? Integer.parseInt(base) : 200, "gateway");
       case "busy" -> send(exchange, 500, "{\"error_code\": 500, \"message\": \"timed\\nout\"}");
       case "starting" -> sendAsStarting(exchange);
@@ -124,7 +137,7 @@ class ConnectClientTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"502", "503", "504"})
+  @ValueSource(strings = {"408", "429", "500", "502", "503", "504"})
   void repeatsARequestThatALoadBalancerHasFailed(String status) throws Exception {
     assertThat(client(status).retry(CREATE, Duration.ofDays(1), r -> false, r -> {}).isSuccess())
         .isTrue();
@@ -154,7 +167,7 @@ class ConnectClientTest {
 
   @Test
   void returnsThe404OfAGatewayThatRoutesOtherRequests() throws Exception {
-    assertThat(client("blocking").send(CREATE).error()).endsWith("Check the path in the address");
+    assertThat(client("blocking").send(CREATE).error()).contains("Check the path in the address");
   }
 
   @Test
@@ -191,5 +204,30 @@ class ConnectClientTest {
   @ValueSource(strings = {"http://me:sesame @w", "me:sesame@x@w", "me:1/sesame@w", "me:1?sesame@w"})
   void anErrorHasNoPassword(String text) {
     assertThatThrownBy(() -> WorkerAddress.parse(text)).hasMessageNotContaining("sesame");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"400", "403", "405", "413"})
+  void aPermanentStatusIsNotRepeatedAndNamesTheProxy(String status) throws Exception {
+    RestResponse response = client(status).retry(CREATE, Duration.ofDays(1), r -> false, r -> {});
+    assertThat(response.error()).contains("proxy", status);
+    assertThat(requests).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"501, 1", "limited, 1", "closed, 2"})
+  void doesNotWaitForAProxyThatCannotPassTheRequestInTime(String base, int attempts) {
+    assertThatThrownBy(() -> client(base).retry(CREATE, Duration.ofMinutes(1), r -> false, r -> {}))
+        .isInstanceOf(UnreachableException.class)
+        .hasMessageContaining("proxy");
+    assertThat(requests).hasSize(attempts);
+  }
+
+  @Test
+  void repeatsARequestWhoseConnectionWasClosed() throws Exception {
+    ConnectClient client = client("closing");
+    assertThat(client.send(CREATE).isSuccess()).isTrue();
+    assertThat(client.retry(CREATE, Duration.ofDays(1), r -> false, r -> {}).isSuccess()).isTrue();
+    assertThat(requests).hasSize(6);
   }
 }

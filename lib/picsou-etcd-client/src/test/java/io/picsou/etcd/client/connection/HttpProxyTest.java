@@ -1,0 +1,90 @@
+package io.picsou.etcd.client.connection;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+import io.etcd.jetcd.api.RangeRequest;
+import io.etcd.jetcd.api.RangeResponse;
+import io.grpc.Status;
+import io.grpc.internal.GrpcUtil;
+import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.etcd.client.FakeMember;
+import io.picsou.etcd.client.request.Requests;
+import io.picsou.rsm.RsmException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** A fake member fails requests as gRPC does when a proxy answers in its place. */
+class HttpProxyTest {
+  private static final RangeRequest READ = RangeRequest.getDefaultInstance();
+
+  /** Returns a member that serves only every n-th read, and repeats its limit as the count. */
+  private static FakeMember serving(int n, int status) throws Exception {
+    AtomicInteger reads = new AtomicInteger();
+    return new FakeMember(
+        observer -> {},
+        (request, observer) -> {
+          if (reads.incrementAndGet() % n == 0) {
+            observer.onNext(RangeResponse.newBuilder().setCount(request.getLimit()).build());
+            observer.onCompleted();
+          } else {
+            observer.onError(
+                GrpcUtil.httpStatusToGrpcStatus(status)
+                    .augmentDescription("<h1>permission denied</h1>")
+                    .asException());
+          }
+        });
+  }
+
+  private static KvClient client(FakeMember member) {
+    return new KvClient(
+        EtcdConfig.of(
+            Map.of(EtcdConfig.ENDPOINTS, member.endpoint(), EtcdConfig.RETRY_BACKOFF, "1")),
+        Duration.ofSeconds(30));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {301, 400, 401, 403, 404, 405, 413, 431, 501})
+  void aPermanentStatusNamesTheProxy(int status) throws Exception {
+    try (FakeMember member = serving(2, status);
+        KvClient client = client(member)) {
+      assertThatExceptionOfType(RsmException.class)
+          .isThrownBy(() -> client.range("reading", READ))
+          .withMessageContaining("a proxy has answered with HTTP status " + status)
+          .withMessageNotContainingAny("--max-request-bytes", "role")
+          .matches(e -> !e.retriable() && !Requests.isDenied(e))
+          .matches(e -> EtcdErrors.exceedsLimit(Status.fromThrowable(e)) == (status == 413));
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {408, 429, 500, 502, 503, 504})
+  void aTemporaryStatusPasses(int status) throws Exception {
+    try (FakeMember member = serving(2, status);
+        KvClient client = client(member)) {
+      client.range("reading", READ);
+      assertThat(member.asked).hasValue(2);
+    }
+  }
+
+  @Test
+  void aRetryRepeatsOnlyTheRequestsThatHaveFailed() throws Exception {
+    List<Long> limits = LongStream.rangeClosed(1, 40).boxed().toList();
+    List<RangeRequest> reads =
+        limits.stream().map(each -> READ.toBuilder().setLimit(each).build()).toList();
+    try (FakeMember member = serving(2, 429);
+        KvClient client = client(member)) {
+      assertThat(client.ranges("reading", reads)).map(RangeResponse::getCount).isEqualTo(limits);
+      assertThat(member.asked).hasValue(80);
+
+      client.ranges("reading", reads);
+      assertThat(member.asked).as("a later call reads again").hasValue(160);
+    }
+  }
+}
