@@ -42,6 +42,8 @@ public record AcceptedSettings(
           "consumer.isolation.level=read_committed, if it has exactly-once support",
           "consumer.override.auto.offset.reset",
           "consumer.auto.offset.reset=earliest",
+          "consumer.override.group.protocol",
+          "consumer.group.protocol=classic",
           ACKS,
           "producer.acks=all",
           "producer.override.max.request.size",

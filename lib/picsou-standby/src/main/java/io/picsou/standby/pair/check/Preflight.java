@@ -112,6 +112,10 @@ public final class Preflight {
           ofTopics.addAll(new TopicCheck(link, role, accepted.settings()).run());
           String inUse = TopicReplication.topicInUse(link, role, registered.get(link.name(role)));
           ofTopics.addAll(TopicReplication.of(link, role, accepted.settings(), inUse).findings());
+        } else {
+          findings.addAll(
+              ConsumerCheck.findings(
+                  link, role, accepted.settings(), checked.get(side).hasKafka4()));
         }
       }
     }

@@ -24,6 +24,8 @@ final class WorkerCheck {
   private final List<Finding> findings = new ArrayList<>();
   private final Set<String> kafkaClusters = new TreeSet<>();
 
+  private boolean hasKafka4;
+
   WorkerCheck(PairSide side, ConnectCluster workers) throws InterruptedException {
     this.side = side;
     for (WorkerAddress address : side.addresses()) {
@@ -47,6 +49,11 @@ final class WorkerCheck {
     return findings;
   }
 
+  /** Whether any worker is known to run Kafka 4 or later. */
+  boolean hasKafka4() {
+    return hasKafka4;
+  }
+
   /** Whether both sides are known to use the same Kafka cluster. */
   boolean sharesKafkaWith(WorkerCheck other) {
     return !kafkaClusters.isEmpty() && kafkaClusters.equals(other.kafkaClusters);
@@ -54,8 +61,8 @@ final class WorkerCheck {
 
   private void check(String worker, ConnectClient client) throws InterruptedException {
     try {
-      checkVersion(worker, client.send(Request.get("/")).worker());
-      RestResponse plugins = client.send(Request.get("/connector-plugins"));
+      checkVersion(worker, get(client, "/").worker());
+      RestResponse plugins = get(client, "/connector-plugins");
       if (plugins.plugins().isPresent()) {
         checkPlugins(worker, plugins.plugins().get());
       } else {
@@ -64,6 +71,12 @@ final class WorkerCheck {
     } catch (UnreachableException e) {
       addUnreachable(worker, e.getMessage());
     }
+  }
+
+  private static RestResponse get(ConnectClient client, String path)
+      throws UnreachableException, InterruptedException {
+    return client.retry(
+        Request.get(path), ConnectCluster.OPTIONAL_TIMEOUT, response -> false, reason -> {});
   }
 
   private void addUnreachable(String worker, String reason) {
@@ -86,6 +99,9 @@ final class WorkerCheck {
           Finding.error("%s runs Kafka %s. Upgrade it to 3.7 or later".formatted(worker, text)));
     } else {
       findings.add(Finding.ok(worker + " runs Kafka " + text));
+      // Confluent Platform 7 contains Kafka 3.
+      int major = Integer.parseInt(version.group(1));
+      hasKafka4 |= major >= 4 && major != 7;
     }
   }
 

@@ -248,7 +248,8 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
     if (hasNoReports()) {
       reason += ". That takes " + DrainResponder.SETTING + "=true";
     } else if (isBlind()) {
-      reason += ". That takes the JMX metric records-lag of the workers' consumers";
+      reason +=
+          ". That takes the JMX metric records-lag of the workers' consumers, so any consumer.metric.reporters must list Kafka's JmxReporter";
     } else if (mayLackTopic()) {
       reason +=
           ". Its topic may not exist yet, because no entry has arrived since the last switch, handover or repair";

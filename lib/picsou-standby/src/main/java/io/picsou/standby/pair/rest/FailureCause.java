@@ -25,6 +25,11 @@ public enum FailureCause {
   /** The admin client's request timeout exceeds its timeout for a whole call. */
   ADMIN_TIMEOUT,
   WRONG_CONVERTER,
+  /**
+   * With {@code group.protocol=consumer}, a worker keeps the unmodifiable offsets of a commit for
+   * its metrics, and changes them when a partition is revoked. Kafka 4.4 has this bug.
+   */
+  GROUP_PROTOCOL_BUG,
   UNKNOWN;
 
   /** Kafka's messages. */
@@ -35,6 +40,9 @@ public enum FailureCause {
               "server experienced an unexpected error|not support the compression type|message format version|zstd-jni"),
           message(PRODUCER_TIMEOUT, "delivery\\.timeout\\.ms.*request\\.timeout\\.ms"),
           message(ADMIN_TIMEOUT, "default\\.api\\.timeout\\.ms.*request\\.timeout\\.ms"),
+          message(
+              GROUP_PROTOCOL_BUG,
+              "UnsupportedOperationException\\R.*Unmodifiable.*\\R.*SinkTaskMetricsGroup\\.clearOffsets"),
           message(WRONG_CONVERTER, "Kafka Connect data failed"));
 
   private static Map.Entry<FailureCause, Pattern> message(FailureCause cause, String pattern) {

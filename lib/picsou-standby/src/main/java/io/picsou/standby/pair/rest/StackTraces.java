@@ -56,6 +56,9 @@ final class StackTraces {
     return switch (cause) {
       case MISSING_ZSTD -> "; " + MISSING_ZSTD;
       case WRONG_CONVERTER -> "; set value.converter to ByteArrayConverter";
+      case GROUP_PROTOCOL_BUG ->
+          "; this is a bug of Kafka Connect with group.protocol=consumer, and nothing is lost. Set"
+              + " consumer.override.group.protocol=classic, then restart the task";
       default -> "";
     };
   }

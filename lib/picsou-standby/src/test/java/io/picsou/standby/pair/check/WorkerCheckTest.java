@@ -288,4 +288,11 @@ class WorkerCheckTest {
         .extracting(Finding::level)
         .containsExactly(level);
   }
+
+  @ParameterizedTest
+  @CsvSource({"3.9.1,false", "4.0.0,true", "7.9.0-ccs,false", "8.0.0-ce,true"})
+  void recognizesKafka4(String version, boolean expected) throws InterruptedException {
+    kafka = version;
+    assertThat(new WorkerCheck(side, workers).hasKafka4()).isEqualTo(expected);
+  }
 }
