@@ -24,6 +24,8 @@ public final class ProgressDisplay implements AutoCloseable {
     if (!Terminal.isAttached()) {
       return new ProgressDisplay(null);
     }
+    // JLine would otherwise query the terminal about Unicode, and read the replies from the input.
+    System.setProperty("org.jline.terminal.graphemeCluster", "false");
     return new ProgressDisplay(
         new ProgressBarBuilder()
             .setTaskName(task)
