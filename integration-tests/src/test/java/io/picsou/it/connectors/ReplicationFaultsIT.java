@@ -9,7 +9,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.it.fixtures.ContainerFixture;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.log.generator.GeneratorReader;
+import io.picsou.log.GeneratorReader;
 import io.picsou.rsm.file.FileLogAppender;
 import io.picsou.rsm.file.LogFiles;
 import io.picsou.rsm.file.LogReport;

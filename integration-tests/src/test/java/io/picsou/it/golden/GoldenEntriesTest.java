@@ -8,7 +8,7 @@ import io.picsou.connect.sink.topic.RecordDecoder;
 import io.picsou.connect.source.capture.CaptureOffset;
 import io.picsou.connect.source.capture.PrefixList;
 import io.picsou.core.entry.Entry;
-import io.picsou.etcd.replication.entries.DecodedEntry;
+import io.picsou.etcd.replication.read.DecodedEntry;
 import io.picsou.etcd.replication.records.SnapshotChunk;
 import io.picsou.rsm.etcd.EtcdRevision;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;

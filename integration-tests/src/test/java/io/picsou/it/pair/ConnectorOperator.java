@@ -8,7 +8,7 @@ import com.google.common.collect.Sets;
 import io.picsou.it.fixtures.ConnectProcess;
 import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.PairSide;
-import io.picsou.standby.pair.progress.ProgressOutput;
+import io.picsou.standby.pair.model.ProgressOutput;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import io.picsou.standby.pair.rest.RestSecurity;
 import java.io.File;

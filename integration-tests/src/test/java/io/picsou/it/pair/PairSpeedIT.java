@@ -18,16 +18,16 @@ import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.Etcdctl;
 import io.picsou.etcd.client.SlowDisk;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.readiness.RevisionGap;
 import io.picsou.etcd.replication.records.SnapshotMarker;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
 import io.picsou.lab.bench.compare.Spread;
-import io.picsou.lab.bench.etcd.EtcdLoad;
-import io.picsou.lab.bench.etcd.TimedWrites;
+import io.picsou.lab.bench.workload.EtcdLoad;
 import io.picsou.lab.bench.workload.Payloads;
+import io.picsou.lab.bench.workload.TimedWrites;
 import io.picsou.rsm.etcd.EtcdRevision;
 import io.picsou.testkit.ConnectWorkers;
 import io.picsou.testkit.Host;
@@ -285,7 +285,7 @@ class PairSpeedIT {
     return cluster;
   }
 
-  private static io.picsou.lab.bench.etcd.EtcdClient logIn(String endpoint) {
+  private static io.picsou.lab.bench.workload.EtcdClient logIn(String endpoint) {
     ManagedChannel channel =
         ManagedChannelBuilder.forTarget(URI.create(endpoint).getAuthority()).usePlaintext().build();
     try {
@@ -297,7 +297,7 @@ class PairSpeedIT {
               .getToken();
       Metadata headers = new Metadata();
       headers.put(Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER), token);
-      return new io.picsou.lab.bench.etcd.EtcdClient(
+      return new io.picsou.lab.bench.workload.EtcdClient(
           endpoint, MetadataUtils.newAttachHeadersInterceptor(headers));
     } finally {
       channel.shutdownNow();

@@ -6,7 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.it.fixtures.RepeatedAction;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicInteger;

@@ -7,7 +7,7 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.it.fixtures.ContainerFixture;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.log.generator.GeneratorReader;
+import io.picsou.log.GeneratorReader;
 import io.picsou.rsm.file.FileLogAppender;
 import io.picsou.rsm.file.LogFiles;
 import io.picsou.rsm.file.LogReport;

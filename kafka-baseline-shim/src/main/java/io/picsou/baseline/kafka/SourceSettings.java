@@ -6,7 +6,7 @@ import io.picsou.core.entry.EntryCodec;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.replication.read.EtcdLogReader;
 import io.picsou.etcd.replication.read.EtcdOffset;
-import io.picsou.log.generator.GeneratorReader;
+import io.picsou.log.GeneratorReader;
 import io.picsou.log.rotation.RotationSettings;
 import io.picsou.rsm.file.FileConfig;
 import io.picsou.rsm.file.FileLogReader;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
-import io.picsou.log.generator.GeneratorReader;
+import io.picsou.log.GeneratorReader;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;

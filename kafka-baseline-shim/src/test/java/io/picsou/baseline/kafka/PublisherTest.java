@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.Frame;
-import io.picsou.log.generator.GeneratorReader;
+import io.picsou.log.GeneratorReader;
 import io.picsou.rsm.CommittedLogReader;
 import java.nio.ByteBuffer;
 import java.time.Duration;

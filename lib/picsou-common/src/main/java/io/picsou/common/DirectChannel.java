@@ -4,7 +4,6 @@ import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
 import io.grpc.netty.NettyChannelBuilder;
-import io.picsou.common.settings.HostPort;
 import java.net.InetSocketAddress;
 import java.net.SocketAddress;
 import java.net.URI;

@@ -3,7 +3,7 @@ package io.picsou.log;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 
 import io.picsou.common.Backoff;
-import io.picsou.common.settings.Setting;
+import io.picsou.common.Setting;
 import java.time.Duration;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;

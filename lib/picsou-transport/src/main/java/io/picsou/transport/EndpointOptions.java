@@ -1,6 +1,6 @@
 package io.picsou.transport;
 
-import io.picsou.common.settings.HostPorts;
+import io.picsou.common.HostPorts;
 import io.picsou.core.proof.SigningCluster;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.strategy.Strategy;

@@ -4,8 +4,8 @@ import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.picsou.common.HostPort;
 import io.picsou.common.metrics.MetricGroup;
-import io.picsou.common.settings.HostPort;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;

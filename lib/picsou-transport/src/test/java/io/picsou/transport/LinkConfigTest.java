@@ -3,7 +3,7 @@ package io.picsou.transport;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.common.settings.HostPorts;
+import io.picsou.common.HostPorts;
 import io.picsou.core.cluster.Replica;
 import io.picsou.core.cluster.Thresholds;
 import io.picsou.core.proof.SigningCluster;

@@ -4,7 +4,7 @@ import static io.picsou.transport.Loopback.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.pkitesting.CertificateBuilder;
-import io.picsou.common.settings.HostPorts;
+import io.picsou.common.HostPorts;
 import io.picsou.common.tls.StoreSettings;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;

@@ -1,7 +1,6 @@
 package io.picsou.connect.sink;
 
 import io.picsou.common.connect.RsmReplicas;
-import io.picsou.connect.sink.partition.PerPartitionSinkTask;
 import java.util.Map;
 import java.util.function.IntFunction;
 import org.apache.kafka.connect.sink.SinkTask;

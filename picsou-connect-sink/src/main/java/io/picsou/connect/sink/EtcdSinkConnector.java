@@ -1,10 +1,10 @@
 package io.picsou.connect.sink;
 
+import io.picsou.common.Setting;
 import io.picsou.common.connect.ConnectorSettings;
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.common.connect.RsmSettings;
 import io.picsou.common.connect.SettingsGroup;
-import io.picsou.common.settings.Setting;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.replication.drain.DrainResponder;
 import org.apache.kafka.common.config.ConfigDef;

@@ -1,7 +1,6 @@
 package io.picsou.connect.sink;
 
 import io.picsou.common.connect.RecordSettings;
-import io.picsou.connect.sink.apply.GapPolicy;
 import io.picsou.core.entry.Frame;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.KvClient;

@@ -1,6 +1,5 @@
 package io.picsou.connect.sink;
 
-import io.picsou.connect.sink.partition.PerPartitionSinkTask;
 import org.apache.kafka.connect.sink.SinkTask;
 
 /**

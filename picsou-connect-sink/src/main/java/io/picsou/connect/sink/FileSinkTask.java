@@ -1,8 +1,6 @@
 package io.picsou.connect.sink;
 
 import io.picsou.common.connect.TaskHost;
-import io.picsou.connect.sink.apply.MisplacedCopy;
-import io.picsou.connect.sink.apply.RepairGuard;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.file.FileConfig;

@@ -2,10 +2,10 @@ package io.picsou.connect.sink;
 
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 
+import io.picsou.common.Setting;
 import io.picsou.common.connect.ConnectorSettings;
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.common.connect.SettingsGroup;
-import io.picsou.common.settings.Setting;
 import io.picsou.core.protocol.AckQuorum;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Side;

@@ -1,5 +1,6 @@
 package io.picsou.connect.sink;
 
+import io.picsou.common.GeneratedLinkId;
 import io.picsou.common.connect.FailureCode;
 import io.picsou.common.connect.LinkTask;
 import io.picsou.common.connect.TaskErrors;
@@ -7,11 +8,6 @@ import io.picsou.common.connect.TaskHost;
 import io.picsou.common.metrics.MetricRegistration;
 import io.picsou.common.metrics.PositionMetrics;
 import io.picsou.common.metrics.WorkerMetrics;
-import io.picsou.common.settings.GeneratedLinkId;
-import io.picsou.connect.sink.link.HistoryReplay;
-import io.picsou.connect.sink.link.LogContinuity;
-import io.picsou.connect.sink.link.Sender;
-import io.picsou.connect.sink.link.StallMonitor;
 import io.picsou.connect.sink.topic.Gap;
 import io.picsou.connect.sink.topic.GapTimer;
 import io.picsou.connect.sink.topic.KnownPosition;

@@ -1,8 +1,6 @@
 package io.picsou.connect.sink;
 
 import io.picsou.common.connect.ReplicaTasks;
-import io.picsou.connect.sink.link.Sender;
-import io.picsou.connect.sink.partition.PerPartitionSinkTask;
 import java.util.Map;
 import org.apache.kafka.connect.sink.SinkTask;
 

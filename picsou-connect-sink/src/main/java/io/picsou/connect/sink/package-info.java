@@ -12,5 +12,18 @@
  * module's README names the writer of each connector.
  *
  * <p>Connect clusters store the names of the connector and task classes, so these must not change.
+ *
+ * <p>For a task that applies a log, {@link FailureThrottle} limits how often an unreachable target
+ * is reported, {@link MisplacedCopy} reports a file on the wrong worker, and {@link RepairGuard}
+ * keeps retries away from a file under repair.
+ *
+ * <p>A task that sends a log offers new entries to a {@link Sender}. If a receiver needs entries
+ * that the sender no longer holds in memory, {@link HistoryReplay} reads them from the topic again.
+ * If the topic has lost them too, it reports a later snapshot from which the receiver can resume.
+ * {@link StallMonitor} reports a link that makes no progress.
+ *
+ * <p>{@link PerPartitionSinkTask} runs several single-partition tasks inside one Connect task, and
+ * distributes the records. The worker has only one poll timeout and one offset commit for all of
+ * them, so {@link SharedTimeout} and {@link SharedCommit} merge their requests.
  */
 package io.picsou.connect.sink;

@@ -3,8 +3,6 @@ package io.picsou.connect.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.connect.sink.apply.FailureThrottle;
-import io.picsou.connect.sink.apply.GapPolicy;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;

@@ -4,7 +4,6 @@ import static java.nio.file.StandardCopyOption.REPLACE_EXISTING;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.connect.sink.apply.RepairGuard;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.file.FileApplier;
 import java.io.IOException;

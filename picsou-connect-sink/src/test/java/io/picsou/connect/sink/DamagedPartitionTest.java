@@ -3,7 +3,6 @@ package io.picsou.connect.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.connect.sink.apply.GapPolicy;
 import io.picsou.connect.sink.topic.RecordDecoder;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.EntryApplier;

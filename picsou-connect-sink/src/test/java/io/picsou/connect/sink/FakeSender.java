@@ -1,6 +1,5 @@
 package io.picsou.connect.sink;
 
-import io.picsou.connect.sink.link.Sender;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
 import java.time.Duration;

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.InstanceOfAssertFactories.LONG;
 
 import io.picsou.common.connect.TaskHost;
-import io.picsou.connect.sink.link.HistoryReplay;
 import io.picsou.connect.sink.topic.PartitionConsumer;
 import java.util.HashMap;
 import java.util.List;

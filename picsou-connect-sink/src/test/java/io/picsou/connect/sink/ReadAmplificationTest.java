@@ -2,7 +2,7 @@ package io.picsou.connect.sink;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.connect.sink.metrics.ConsumerLag;
+import io.picsou.connect.sink.topic.ConsumerLag;
 import io.picsou.connect.sink.topic.Gap;
 import io.picsou.connect.sink.topic.PartitionConsumer;
 import io.picsou.connect.sink.topic.PartitionCursor;

@@ -3,7 +3,6 @@ package io.picsou.connect.sink;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.connect.sink.apply.ReplicaRetry;
 import io.picsou.core.entry.Entry;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;

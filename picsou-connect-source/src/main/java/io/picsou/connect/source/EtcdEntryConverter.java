@@ -10,7 +10,7 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Header;
-import io.picsou.etcd.replication.entries.DecodedEntry;
+import io.picsou.etcd.replication.read.DecodedEntry;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;

@@ -1,12 +1,12 @@
 package io.picsou.connect.source;
 
+import io.picsou.common.SettingList;
 import io.picsou.common.connect.ConnectorSettings;
 import io.picsou.common.connect.OffsetLinkSetting;
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.common.connect.ReplicaTasks;
 import io.picsou.common.connect.RsmSettings;
 import io.picsou.common.connect.SettingsGroup;
-import io.picsou.common.settings.SettingList;
 import io.picsou.connect.source.records.OffsetFormat;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.replication.read.EtcdOffset;

@@ -6,8 +6,6 @@ import io.picsou.common.connect.TaskErrors;
 import io.picsou.common.metrics.MetricRegistration;
 import io.picsou.common.metrics.PositionMetrics;
 import io.picsou.common.metrics.WorkerMetrics;
-import io.picsou.connect.source.link.DurablePrefix;
-import io.picsou.connect.source.link.Receiver;
 import io.picsou.connect.source.records.OffsetFormat;
 import io.picsou.connect.source.records.OffsetLink;
 import io.picsou.core.entry.Frame;

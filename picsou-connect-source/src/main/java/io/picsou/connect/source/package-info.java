@@ -10,5 +10,9 @@
  * module's README names the reader of each connector.
  *
  * <p>Connect clusters store the names of the connector and task classes, so these must not change.
+ *
+ * <p>At the receiving end of a link, {@link PicsouSourceTask} polls entries from a {@link
+ * Receiver}. Connect reports written records in any order, so {@link DurablePrefix} computes the
+ * contiguous prefix that the receiver may acknowledge.
  */
 package io.picsou.connect.source;

@@ -1,6 +1,5 @@
 package io.picsou.connect.source;
 
-import io.picsou.connect.source.link.Receiver;
 import io.picsou.core.entry.Frame;
 import java.time.Duration;
 import java.util.ArrayDeque;

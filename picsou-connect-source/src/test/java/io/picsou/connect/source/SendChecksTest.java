@@ -3,7 +3,7 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.picsou.connect.source.checks.SendChecks;
+import io.picsou.connect.source.monitor.SendChecks;
 import io.picsou.connect.source.records.OffsetFormat;
 import io.picsou.connect.source.records.RecordEncoder;
 import io.picsou.core.entry.Entry;
@@ -47,7 +47,15 @@ class SendChecksTest {
 
   @Test
   void aStoredConnectorWithoutAConverterSendsNothing() {
-    SendChecks checks = checks(Map.of("value.converter", "", "transforms", "route", "transforms.route.type", "com.example.Router"));
+    SendChecks checks =
+        checks(
+            Map.of(
+                "value.converter",
+                "",
+                "transforms",
+                "route",
+                "transforms.route.type",
+                "com.example.Router"));
 
     assertThat(checks.beforeSending(List.of(unchecked(1, null, PAYLOAD)))).isEmpty();
     assertThatThrownBy(checks::throwFailure).hasMessageContainingAll("Entry 1", "value.converter");

@@ -2,7 +2,6 @@ package io.picsou.lab;
 
 import io.picsou.cli.MoreCommands;
 import io.picsou.lab.bench.BenchCommand;
-import io.picsou.lab.sim.SimCommand;
 import picocli.CommandLine;
 
 /** Adds the demos, the simulator and the benchmarks to the {@code picsou} command. */

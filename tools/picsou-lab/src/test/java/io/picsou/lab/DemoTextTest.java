@@ -3,9 +3,9 @@ package io.picsou.lab;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.cli.Picsou;
+import io.picsou.lab.demo.DemoPage;
 import io.picsou.lab.demo.DemoReport;
 import io.picsou.lab.demo.DemoTimeline;
-import io.picsou.lab.page.DemoPage;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;

@@ -12,7 +12,7 @@ import io.picsou.core.protocol.Side;
 import io.picsou.sim.check.Checkers;
 import io.picsou.sim.check.History;
 import io.picsou.sim.check.Violation;
-import io.picsou.sim.event.EventQueue;
+import io.picsou.sim.net.EventQueue;
 import io.picsou.sim.net.Impairments;
 import io.picsou.sim.net.Network;
 import io.picsou.sim.node.CommittedLog;

@@ -1,6 +1,6 @@
 package io.picsou.common.connect;
 
-import io.picsou.common.settings.Setting;
+import io.picsou.common.Setting;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

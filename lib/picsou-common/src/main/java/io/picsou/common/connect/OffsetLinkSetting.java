@@ -1,6 +1,6 @@
 package io.picsou.common.connect;
 
-import io.picsou.common.settings.Setting;
+import io.picsou.common.Setting;
 import org.apache.kafka.common.config.ConfigDef;
 
 /** The setting that ties a source's offsets to one link. */

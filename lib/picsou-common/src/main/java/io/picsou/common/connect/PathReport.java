@@ -1,6 +1,6 @@
 package io.picsou.common.connect;
 
-import io.picsou.common.settings.Setting;
+import io.picsou.common.Setting;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;

@@ -2,7 +2,7 @@ package io.picsou.common.connect;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.picsou.common.settings.Setting;
+import io.picsou.common.Setting;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;

@@ -248,7 +248,13 @@ class ConnectorSettingsTest {
   @Test
   void aCustomTransformationDoesNotExcuseATextConverter() {
     Map<String, String> settings =
-        with("value.converter", "StringConverter", "transforms", "route", "transforms.route.type", "com.example.Router");
+        with(
+            "value.converter",
+            "StringConverter",
+            "transforms",
+            "route",
+            "transforms.route.type",
+            "com.example.Router");
 
     assertThat(errors(settings)).containsOnlyKeys("value.converter");
   }

@@ -2,9 +2,7 @@ package io.picsou.etcd.client;
 
 import com.google.protobuf.ByteString;
 import io.netty.handler.ssl.SslContext;
-import io.picsou.common.settings.SettingList;
-import io.picsou.etcd.client.config.EtcdEndpoint;
-import io.picsou.etcd.client.config.SettingValues;
+import io.picsou.common.SettingList;
 import io.picsou.etcd.client.keys.KeyIntervals;
 import java.security.cert.X509Certificate;
 import java.time.Duration;

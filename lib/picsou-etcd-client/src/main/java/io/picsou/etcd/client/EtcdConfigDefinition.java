@@ -5,12 +5,10 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import static org.apache.kafka.common.config.ConfigDef.Range.between;
 
-import io.picsou.common.settings.Setting;
-import io.picsou.common.settings.SettingList;
+import io.picsou.common.Setting;
+import io.picsou.common.SettingList;
 import io.picsou.common.tls.StoreSettings;
 import io.picsou.common.tls.TlsSource;
-import io.picsou.etcd.client.config.EtcdEndpoint;
-import io.picsou.etcd.client.config.SettingValues;
 import io.picsou.log.ServerSettings;
 import java.util.List;
 import java.util.Map;

@@ -7,7 +7,7 @@ import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.StatusRuntimeException;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.keys.KeyInterval;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.client.watch.ClusterWatch;
 import io.picsou.etcd.client.watch.MemberConnection;
 import io.picsou.etcd.client.watch.SharedMember;

@@ -9,7 +9,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.etcd.client.BusyClients;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdConfig;
-import io.picsou.etcd.client.config.SettingValues;
+import io.picsou.etcd.client.SettingValues;
 import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.keys.KeyIntervals;
 import io.picsou.etcd.client.keys.Page;

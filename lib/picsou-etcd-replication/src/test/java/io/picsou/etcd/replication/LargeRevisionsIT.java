@@ -9,7 +9,7 @@ import io.picsou.core.entry.EntryCodec;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.client.EtcdConfig;
-import io.picsou.etcd.client.request.NestedTransactions;
+import io.picsou.etcd.client.keys.NestedTransactions;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -8,7 +8,7 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.RevisionEvents;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.keys.KeyIntervals;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.read.EtcdOffset;
 import io.picsou.etcd.replication.read.RevisionSequencer;
 import io.picsou.etcd.replication.records.SinkKeys;

@@ -6,7 +6,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.core.entry.Entry;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.records.SinkCheckpoint;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.etcd.replication.records.SnapshotChunk;

@@ -7,7 +7,7 @@ import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.Etcdctl;
-import io.picsou.etcd.client.config.SettingValues;
+import io.picsou.etcd.client.SettingValues;
 import io.picsou.etcd.replication.read.EtcdLogReader;
 import io.picsou.etcd.replication.read.EtcdOffset;
 import io.picsou.etcd.replication.read.EtcdReaderOptions;

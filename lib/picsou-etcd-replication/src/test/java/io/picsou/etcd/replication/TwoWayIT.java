@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.client.EtcdConfig;
-import io.picsou.etcd.client.config.SettingValues;
+import io.picsou.etcd.client.SettingValues;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;

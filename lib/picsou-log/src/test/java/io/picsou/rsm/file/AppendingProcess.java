@@ -1,7 +1,7 @@
 package io.picsou.rsm.file;
 
 import io.picsou.core.entry.Frame;
-import io.picsou.log.generator.GeneratorReader;
+import io.picsou.log.GeneratorReader;
 import java.nio.file.Path;
 import java.time.Duration;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.picsou.common.local.BoundProcess;
 import io.picsou.core.entry.Frame;
-import io.picsou.log.generator.GeneratorReader;
+import io.picsou.log.GeneratorReader;
 import io.picsou.rsm.RsmException;
 import java.io.BufferedReader;
 import java.io.IOException;

@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.keys.KeyIntervals;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.records.SnapshotMarker;
 import io.picsou.standby.planner.Checkpoint;
 import io.picsou.standby.planner.ClusterState;

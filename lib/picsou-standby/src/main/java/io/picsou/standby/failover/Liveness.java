@@ -3,7 +3,7 @@ package io.picsou.standby.failover;
 import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
-import io.picsou.common.settings.HostPort;
+import io.picsou.common.HostPort;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.connection.LeaseClient;
 import io.picsou.etcd.replication.readiness.CopyAge;

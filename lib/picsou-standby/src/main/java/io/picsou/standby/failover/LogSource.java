@@ -7,7 +7,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.client.watch.ClusterWatch;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.etcd.replication.records.SnapshotMarker;

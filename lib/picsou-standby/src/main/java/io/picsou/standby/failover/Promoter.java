@@ -6,7 +6,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.connection.EtcdErrors;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.lease.LeaseKeys;
 import io.picsou.etcd.replication.records.RoleRecord;
 import io.picsou.etcd.replication.records.RoleRecord.Role;

@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.keys.Page;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.client.scan.MergeCursor;
 import io.picsou.etcd.client.scan.ResumingComparison;
 import io.picsou.etcd.client.watch.ClusterWatch;

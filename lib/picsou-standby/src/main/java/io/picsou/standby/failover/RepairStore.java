@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.keys.KeyText;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.codec.FieldWriter;
 import io.picsou.etcd.replication.records.LinkId;
 import io.picsou.etcd.replication.records.SinkKeys;

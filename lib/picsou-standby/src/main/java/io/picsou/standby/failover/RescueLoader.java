@@ -8,7 +8,7 @@ import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.Status;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.connection.EtcdErrors;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.failover.RescueFile.Entry;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RequestOp;
 import io.picsou.etcd.client.EtcdCaller;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.lease.LeaseSwitch;
 import io.picsou.etcd.replication.records.SinkCheckpoint;
 import io.picsou.etcd.replication.records.SinkKeys;

@@ -1,12 +1,12 @@
 package io.picsou.standby.failover;
 
 import io.etcd.jetcd.api.KeyValue;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.client.scan.KeyCount;
+import io.picsou.etcd.replication.apply.OldKeyRewriter;
 import io.picsou.etcd.replication.readiness.RevisionGap;
 import io.picsou.etcd.replication.records.RewriteRecord;
 import io.picsou.etcd.replication.records.RewriteRecord.State;
-import io.picsou.etcd.replication.rewrite.OldKeyRewriter;
 import java.time.Duration;
 
 /**

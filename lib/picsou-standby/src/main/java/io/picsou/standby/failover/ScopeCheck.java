@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.keys.KeyIntervals;
 import io.picsou.etcd.client.keys.KeyText;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.client.scan.KeyCount;
 import io.picsou.etcd.replication.records.RoleRecord;
 import io.picsou.etcd.replication.records.Scope;

@@ -7,7 +7,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.keys.Page;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.client.scan.KeyCount;
 import io.picsou.etcd.replication.lease.LeaseKeys;
 import io.picsou.etcd.replication.readiness.CopyAge;

@@ -10,7 +10,7 @@ import io.picsou.etcd.client.RevisionWatch;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.connection.LeaderLease;
 import io.picsou.etcd.client.keys.KeyInterval;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.client.watch.ClusterWatch;
 import io.picsou.etcd.client.watch.RangeWatch;
 import io.picsou.etcd.replication.history.HeartbeatTrail;

@@ -7,7 +7,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.keys.Page;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.lease.LeaseKeys;
 import io.picsou.etcd.replication.lease.LeaseRecord;
 import io.picsou.etcd.replication.lease.LeaseSwitch;

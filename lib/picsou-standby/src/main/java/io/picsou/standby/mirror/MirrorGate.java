@@ -9,7 +9,7 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.keys.Page;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.client.scan.MergeCursor;
 import io.picsou.etcd.replication.history.HistoryGate;
 import io.picsou.etcd.replication.history.HistoryGate.Judgment;

@@ -6,7 +6,7 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.LastRevision;
 import io.picsou.etcd.client.connection.LeaderLease;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.client.scan.ProgressListener;
 import io.picsou.etcd.replication.codec.StoredNumber;
 import io.picsou.etcd.replication.records.MirrorCheckpoint;

@@ -7,7 +7,7 @@ import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.connection.KvClient;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.client.scan.ProgressListener;
 import io.picsou.etcd.replication.lease.LeaseRecord;
 import io.picsou.etcd.replication.readiness.Storage;

@@ -8,7 +8,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
 import io.picsou.etcd.client.connection.KvClient;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiConsumer;

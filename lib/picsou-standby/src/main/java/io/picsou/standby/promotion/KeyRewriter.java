@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.Status;
 import io.picsou.etcd.client.connection.EtcdErrors;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.client.scan.ProgressListener;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.promotion.PlainKeys.Outdated;

@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.connection.KvClient;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.codec.FieldWriter;
 import java.util.List;
 import java.util.UUID;

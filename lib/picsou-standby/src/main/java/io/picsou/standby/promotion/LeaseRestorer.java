@@ -1,9 +1,9 @@
 package io.picsou.standby.promotion;
 
-import static io.picsou.etcd.client.request.Requests.delete;
-import static io.picsou.etcd.client.request.Requests.nested;
-import static io.picsou.etcd.client.request.Requests.put;
-import static io.picsou.etcd.client.request.Requests.writtenAt;
+import static io.picsou.etcd.client.keys.Requests.delete;
+import static io.picsou.etcd.client.keys.Requests.nested;
+import static io.picsou.etcd.client.keys.Requests.put;
+import static io.picsou.etcd.client.keys.Requests.writtenAt;
 
 import com.google.common.collect.Iterables;
 import com.google.common.collect.Lists;
@@ -15,7 +15,7 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.Status;
 import io.picsou.etcd.client.connection.EtcdErrors;
 import io.picsou.etcd.client.connection.KvClient;
-import io.picsou.etcd.client.request.NestedTransactions;
+import io.picsou.etcd.client.keys.NestedTransactions;
 import io.picsou.etcd.client.scan.ProgressListener;
 import io.picsou.etcd.replication.lease.LeaseRecord;
 import io.picsou.rsm.RsmException;

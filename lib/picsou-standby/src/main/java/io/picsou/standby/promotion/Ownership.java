@@ -12,7 +12,7 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.connection.LeaderLease;
 import io.picsou.etcd.client.connection.LeaseClient;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.lease.LeaseKeys;
 import io.picsou.rsm.RsmException;
 import java.time.Duration;

@@ -12,7 +12,7 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.keys.KeyIntervals;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.client.scan.ProgressListener;
 import io.picsou.etcd.client.watch.ClusterWatch;
 import io.picsou.etcd.replication.lease.LeaseKeys;

@@ -7,7 +7,7 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.Status;
 import io.picsou.etcd.client.connection.EtcdErrors;
 import io.picsou.etcd.client.connection.KvClient;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.rsm.RsmException;
 import java.time.Duration;
 import java.util.ArrayList;

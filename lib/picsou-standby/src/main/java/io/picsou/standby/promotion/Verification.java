@@ -8,7 +8,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.keys.Page;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.client.scan.KeyCount;
 import io.picsou.etcd.client.scan.ProgressListener;
 import io.picsou.etcd.replication.records.Fence;

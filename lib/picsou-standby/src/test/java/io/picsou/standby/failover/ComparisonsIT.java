@@ -12,7 +12,7 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.Etcdctl;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.connection.MemberMetrics;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.client.scan.ProgressListener;
 import io.picsou.standby.failover.CopyVerifier.Status;
 import java.nio.file.Path;

@@ -7,7 +7,7 @@ import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.KvClient;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.ReaderRun;
 import io.picsou.etcd.replication.apply.EtcdApplier;
 import io.picsou.etcd.replication.read.EtcdLogReader;

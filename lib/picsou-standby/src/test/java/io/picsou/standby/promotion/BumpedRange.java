@@ -12,7 +12,7 @@ import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.keys.KeyIntervals;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.records.Fence;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -9,7 +9,7 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.Etcdctl;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.connection.MemberMetrics;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -9,7 +9,7 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.connection.LeaseClient;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.standby.promotion.Pair.By;
 import java.nio.file.Path;
 import java.time.Duration;

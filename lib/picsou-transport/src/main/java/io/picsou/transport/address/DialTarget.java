@@ -1,6 +1,6 @@
 package io.picsou.transport.address;
 
-import io.picsou.common.settings.HostPort;
+import io.picsou.common.HostPort;
 
 /**
  * Where to dial a receiver. The configured name is kept with its IP address, because an ingress

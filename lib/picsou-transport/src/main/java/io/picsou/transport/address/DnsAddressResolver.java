@@ -1,6 +1,6 @@
 package io.picsou.transport.address;
 
-import io.picsou.common.settings.HostPorts;
+import io.picsou.common.HostPorts;
 import io.picsou.transport.loop.Driver;
 import java.net.InetAddress;
 import java.net.UnknownHostException;

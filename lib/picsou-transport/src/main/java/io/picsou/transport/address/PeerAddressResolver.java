@@ -1,7 +1,7 @@
 package io.picsou.transport.address;
 
-import io.picsou.common.settings.HostPort;
-import io.picsou.common.settings.HostPorts;
+import io.picsou.common.HostPort;
+import io.picsou.common.HostPorts;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Replica;
 import io.picsou.transport.handshake.EndpointIdentity;

@@ -3,7 +3,7 @@ package io.picsou.transport.config;
 import static org.apache.kafka.common.config.ConfigDef.Range.atLeast;
 import static org.apache.kafka.common.config.ConfigDef.Range.between;
 
-import io.picsou.common.settings.Setting;
+import io.picsou.common.Setting;
 import io.picsou.common.tls.StoreSettings;
 import io.picsou.core.proof.ProofVerifier;
 import io.picsou.core.protocol.LinkOptions;

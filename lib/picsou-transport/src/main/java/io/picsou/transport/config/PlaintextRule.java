@@ -1,6 +1,6 @@
 package io.picsou.transport.config;
 
-import io.picsou.common.settings.HostPorts;
+import io.picsou.common.HostPorts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

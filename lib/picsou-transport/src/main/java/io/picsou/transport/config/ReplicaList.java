@@ -1,6 +1,6 @@
 package io.picsou.transport.config;
 
-import io.picsou.common.settings.HostPort;
+import io.picsou.common.HostPort;
 import io.picsou.core.cluster.Replica;
 import java.util.ArrayList;
 import java.util.List;

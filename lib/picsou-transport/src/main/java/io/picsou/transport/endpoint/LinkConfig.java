@@ -1,8 +1,8 @@
 package io.picsou.transport.endpoint;
 
-import io.picsou.common.settings.GeneratedLinkId;
-import io.picsou.common.settings.HostPorts;
-import io.picsou.common.settings.SettingList;
+import io.picsou.common.GeneratedLinkId;
+import io.picsou.common.HostPorts;
+import io.picsou.common.SettingList;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;

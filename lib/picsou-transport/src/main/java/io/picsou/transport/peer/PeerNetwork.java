@@ -2,7 +2,7 @@ package io.picsou.transport.peer;
 
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
-import io.picsou.common.settings.HostPorts;
+import io.picsou.common.HostPorts;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;

@@ -2,7 +2,7 @@ package io.picsou.transport.address;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.common.settings.HostPort;
+import io.picsou.common.HostPort;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

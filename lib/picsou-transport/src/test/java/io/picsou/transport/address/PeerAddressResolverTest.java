@@ -2,7 +2,7 @@ package io.picsou.transport.address;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.common.settings.HostPort;
+import io.picsou.common.HostPort;
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;

@@ -1,6 +1,5 @@
 package io.picsou.connect.sink.topic;
 
-import io.picsou.connect.sink.metrics.ConsumerLag;
 import io.picsou.etcd.replication.records.DrainReport;
 import java.time.Duration;
 import java.util.Collection;

@@ -10,5 +10,8 @@
  * <p>Sequence numbers and Kafka offsets differ, so two classes map between them. {@link
  * CommitOffsets} is exact, and covers the entries in flight. {@link OffsetIndex} is sparse, and is
  * used to seek backwards.
+ *
+ * <p>A task reports its progress to {@link SinkTaskMetrics}, which adds the records that the
+ * worker's consumer has not read yet, from {@link ConsumerLag}.
  */
 package io.picsou.connect.sink.topic;

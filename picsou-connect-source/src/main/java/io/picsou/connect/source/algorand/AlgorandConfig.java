@@ -1,7 +1,7 @@
 package io.picsou.connect.source.algorand;
 
 import io.picsou.common.Backoff;
-import io.picsou.common.settings.HostPort;
+import io.picsou.common.HostPort;
 import io.picsou.common.tls.PemFile;
 import io.picsou.log.ServerSettings;
 import java.net.URI;

@@ -5,12 +5,12 @@ import static org.apache.kafka.common.config.ConfigDef.Importance.LOW;
 import static org.apache.kafka.common.config.ConfigDef.Importance.MEDIUM;
 
 import com.google.protobuf.ByteString;
+import io.picsou.common.SettingList;
 import io.picsou.common.connect.ConnectorSettings;
 import io.picsou.common.connect.ConverterSettings;
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.common.connect.SettingsGroup;
 import io.picsou.common.connect.TaskHost;
-import io.picsou.common.settings.SettingList;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.keys.KeyIntervals;

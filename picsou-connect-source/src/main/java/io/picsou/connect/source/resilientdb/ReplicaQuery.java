@@ -1,6 +1,6 @@
 package io.picsou.connect.source.resilientdb;
 
-import io.picsou.common.settings.HostPort;
+import io.picsou.common.HostPort;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.rsm.RsmException;
 import java.io.EOFException;

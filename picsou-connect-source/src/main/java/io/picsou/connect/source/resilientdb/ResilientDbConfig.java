@@ -1,7 +1,7 @@
 package io.picsou.connect.source.resilientdb;
 
 import io.picsou.common.Backoff;
-import io.picsou.common.settings.HostPort;
+import io.picsou.common.HostPort;
 import io.picsou.log.ServerSettings;
 import java.io.IOException;
 import java.nio.file.Files;

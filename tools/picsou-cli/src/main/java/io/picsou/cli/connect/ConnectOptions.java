@@ -6,7 +6,7 @@ import io.picsou.cli.process.Terminal;
 import io.picsou.standby.pair.control.PairSession;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairSide;
-import io.picsou.standby.pair.progress.ProgressOutput;
+import io.picsou.standby.pair.model.ProgressOutput;
 import java.time.Duration;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;

@@ -6,7 +6,7 @@ import io.picsou.standby.failover.Executor;
 import io.picsou.standby.pair.check.SplitCheck;
 import io.picsou.standby.pair.control.PairSession;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.progress.ProgressOutput;
+import io.picsou.standby.pair.model.ProgressOutput;
 import io.picsou.standby.planner.Request;
 import io.picsou.standby.planner.Request.Consent;
 import io.picsou.standby.planner.Request.Trigger;

@@ -9,7 +9,7 @@ import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
-import io.picsou.standby.pair.progress.ProgressOutput;
+import io.picsou.standby.pair.model.ProgressOutput;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

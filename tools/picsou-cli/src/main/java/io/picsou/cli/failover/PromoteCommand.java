@@ -17,7 +17,7 @@ import io.picsou.standby.failover.Replication;
 import io.picsou.standby.failover.RevocationWait;
 import io.picsou.standby.failover.Site;
 import io.picsou.standby.failover.Standbys;
-import io.picsou.standby.pair.progress.ProgressOutput;
+import io.picsou.standby.pair.model.ProgressOutput;
 import io.picsou.standby.planner.Request;
 import io.picsou.standby.promotion.Promotion;
 import java.time.Duration;

@@ -2,7 +2,7 @@ package io.picsou.cli.log;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
-import io.picsou.etcd.replication.entries.DecodedEntry;
+import io.picsou.etcd.replication.read.DecodedEntry;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.file.FileLogReader;
 import io.picsou.rsm.file.FileLogReader.IfMissing;

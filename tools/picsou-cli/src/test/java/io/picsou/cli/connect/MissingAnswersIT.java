@@ -12,7 +12,7 @@ import io.picsou.standby.failover.SiteStatus;
 import io.picsou.standby.pair.control.PairSession;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.progress.ProgressOutput;
+import io.picsou.standby.pair.model.ProgressOutput;
 import io.picsou.standby.pair.rest.RestSecurity;
 import java.io.IOException;
 import java.nio.file.Files;

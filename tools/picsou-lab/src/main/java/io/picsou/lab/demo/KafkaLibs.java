@@ -1,6 +1,6 @@
 package io.picsou.lab.demo;
 
-import io.picsou.testkit.kafka.LocalKafkaOptions;
+import io.picsou.testkit.LocalKafkaOptions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

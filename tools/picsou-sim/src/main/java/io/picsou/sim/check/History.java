@@ -4,7 +4,7 @@ import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
 import io.picsou.core.strategy.Strategy;
-import io.picsou.sim.event.EventQueue;
+import io.picsou.sim.net.EventQueue;
 import io.picsou.sim.node.CommittedLog;
 import io.picsou.sim.node.Node;
 import io.picsou.sim.node.ReceiverNode;

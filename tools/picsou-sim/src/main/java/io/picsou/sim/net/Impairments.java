@@ -5,7 +5,6 @@ import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Messages;
 import io.picsou.core.protocol.Peer;
-import io.picsou.sim.event.EventQueue;
 import io.picsou.sim.net.Impairment.Kind;
 import java.util.HashMap;
 import java.util.Map;

@@ -2,7 +2,7 @@ package io.picsou.sim.node;
 
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Peer;
-import io.picsou.sim.event.EventQueue;
+import io.picsou.sim.net.EventQueue;
 
 /**
  * The state that the nodes of one history share.

@@ -8,7 +8,6 @@ import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Epochs;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
-import io.picsou.sim.event.EventQueue;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;

@@ -4,7 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import com.google.common.primitives.Doubles;
 import io.picsou.etcd.client.EtcdConfig;
-import io.picsou.etcd.client.config.EtcdEndpoint;
+import io.picsou.etcd.client.EtcdEndpoint;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

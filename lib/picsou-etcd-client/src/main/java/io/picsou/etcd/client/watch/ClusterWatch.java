@@ -13,7 +13,7 @@ import io.picsou.etcd.client.connection.EtcdMember;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.connection.MemberSelector;
 import io.picsou.etcd.client.keys.KeyInterval;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.rsm.RsmException;
 import java.time.Duration;
 import java.util.List;

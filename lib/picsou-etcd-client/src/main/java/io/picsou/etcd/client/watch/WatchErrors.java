@@ -3,7 +3,7 @@ package io.picsou.etcd.client.watch;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Status;
 import io.picsou.etcd.client.EtcdConfig;
-import io.picsou.etcd.client.config.SettingValues;
+import io.picsou.etcd.client.SettingValues;
 import io.picsou.etcd.client.connection.EtcdErrors;
 import io.picsou.etcd.client.connection.EtcdMember;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;

@@ -9,7 +9,7 @@ import io.grpc.Status;
 import io.grpc.internal.GrpcUtil;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.FakeMember;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.rsm.RsmException;
 import java.time.Duration;
 import java.util.List;

@@ -101,8 +101,8 @@ public final class EntryDecoder {
 
   /**
    * Returns whether an entry shows that its snapshot will not pause any more: it is the last chunk,
-   * or too large for a paced snapshot. No header says so, because all replicas must
-   * make the same entries.
+   * or too large for a paced snapshot. No header says so, because all replicas must make the same
+   * entries.
    */
   public static boolean rulesOutPauses(Entry entry) {
     if (!SnapshotChunk.isChunk(entry.payload())) {

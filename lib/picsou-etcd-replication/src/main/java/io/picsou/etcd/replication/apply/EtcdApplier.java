@@ -20,7 +20,6 @@ import io.picsou.etcd.replication.records.PartialEntry;
 import io.picsou.etcd.replication.records.SinkCheckpoint;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.etcd.replication.records.SnapshotChunk;
-import io.picsou.etcd.replication.rewrite.SinkRewriter;
 import io.picsou.etcd.replication.timeline.DivergedException;
 import io.picsou.etcd.replication.timeline.HistoryGuard;
 import io.picsou.etcd.replication.write.ChangeSet;

@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.EtcdConfig;
-import io.picsou.etcd.client.config.SettingValues;
+import io.picsou.etcd.client.SettingValues;
 import io.picsou.etcd.client.keys.KeyIntervals;
 import io.picsou.etcd.client.keys.KeyText;
 import io.picsou.etcd.client.keys.Page;

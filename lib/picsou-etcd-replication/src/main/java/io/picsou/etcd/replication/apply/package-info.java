@@ -11,5 +11,9 @@
  * was restored from a backup of the source, and {@link SinkReadiness} reports how ready the target
  * is for a promotion. A {@link CheckpointPoller} stands in for the applier until a record names the
  * log.
+ *
+ * <p>{@link OldKeyRewriter} writes the old keys of a bumped standby again while replication runs,
+ * so that a promotion need not. It works at its {@link RewritePace} and within its {@link
+ * SpaceBudget}. {@link SinkRewriter} connects it to a sink.
  */
 package io.picsou.etcd.replication.apply;

@@ -13,7 +13,7 @@ import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.EtcdMember;
 import io.picsou.etcd.client.keys.KeyInterval;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.rsm.UnansweredException;
 import java.time.Duration;
 import java.util.List;

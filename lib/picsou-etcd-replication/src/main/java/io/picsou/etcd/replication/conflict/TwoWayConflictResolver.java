@@ -7,7 +7,7 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.connection.KvClient;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.records.SinkCheckpoint;
 import io.picsou.rsm.etcd.EtcdRevision;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;

@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.EtcdCaller;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.codec.FieldWriter;
 import io.picsou.etcd.replication.records.DrainReport;
 import io.picsou.etcd.replication.records.SinkKeys;

@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.KvClient;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.readiness.PeriodicRequest;
 import io.picsou.etcd.replication.records.DrainReport;
 import io.picsou.etcd.replication.records.SinkKeys;

@@ -7,7 +7,7 @@ import io.etcd.jetcd.api.StatusResponse;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.connection.MemberMetrics;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.UnansweredException;
 

@@ -8,7 +8,7 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.RevisionEvents;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.rsm.UnansweredException;
 import java.time.Duration;
 

@@ -7,7 +7,7 @@ import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.KvClient;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.codec.StoredNumber;
 import io.picsou.etcd.replication.lease.Heartbeat;
 import io.picsou.etcd.replication.lease.LeaseSwitch;

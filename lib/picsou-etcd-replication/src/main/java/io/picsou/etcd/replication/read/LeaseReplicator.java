@@ -7,7 +7,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.core.entry.Header;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.RevisionEvents;
-import io.picsou.etcd.client.config.SettingValues;
+import io.picsou.etcd.client.SettingValues;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.keys.KeyIntervals;
 import io.picsou.etcd.client.keys.KeyPages;

@@ -11,7 +11,7 @@ import io.picsou.etcd.client.RevisionEvents;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.connection.LeaseClient;
 import io.picsou.etcd.client.keys.KeyInterval;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.codec.FieldWriter;
 import io.picsou.etcd.replication.codec.StoredNumber;
 import io.picsou.etcd.replication.lease.LeaseHeaders;

@@ -8,5 +8,8 @@
  * {@link EntryBuffer} until the caller reads them. {@link LeaseReplicator} adds the lease headers.
  * Watch events do not include TTLs, so {@link SourceMetadataPublisher} writes them into the source
  * cluster, where all replicas read the same values.
+ *
+ * <p>{@link DecodedEntry} decodes the entries of an etcd log for readers other than etcd: sinks and
+ * people.
  */
 package io.picsou.etcd.replication.read;

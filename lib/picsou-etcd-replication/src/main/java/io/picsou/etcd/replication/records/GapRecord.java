@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.keys.KeyText;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 
 /**
  * Shows in a standby that its sink waits for a snapshot, because the topic lacks the next entry.

@@ -2,7 +2,7 @@ package io.picsou.etcd.replication.records;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
-import io.picsou.common.settings.GeneratedLinkId;
+import io.picsou.common.GeneratedLinkId;
 import io.picsou.etcd.replication.codec.FieldReader;
 import io.picsou.etcd.replication.codec.FieldWriter;
 

@@ -6,7 +6,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.keys.KeyInterval;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.records.Fence;
 import io.picsou.etcd.replication.records.RoleRecord;
 import io.picsou.etcd.replication.records.SinkKeys;

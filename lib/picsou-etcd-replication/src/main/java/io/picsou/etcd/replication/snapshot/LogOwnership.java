@@ -2,7 +2,7 @@ package io.picsou.etcd.replication.snapshot;
 
 import com.google.protobuf.ByteString;
 import io.picsou.etcd.client.EtcdConfig;
-import io.picsou.etcd.client.config.SettingValues;
+import io.picsou.etcd.client.SettingValues;
 import io.picsou.etcd.replication.lease.LeaseSwitch;
 import io.picsou.etcd.replication.records.SnapshotMarker;
 import io.picsou.etcd.replication.snapshot.SnapshotMarkerStore.State;

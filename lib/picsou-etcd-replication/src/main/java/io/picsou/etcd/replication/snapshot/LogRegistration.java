@@ -1,8 +1,8 @@
 package io.picsou.etcd.replication.snapshot;
 
 import com.google.protobuf.ByteString;
-import io.picsou.etcd.client.config.SettingValues;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.SettingValues;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.lease.LeaseSwitch;
 import io.picsou.etcd.replication.records.SnapshotMarker;
 import io.picsou.rsm.RsmException;

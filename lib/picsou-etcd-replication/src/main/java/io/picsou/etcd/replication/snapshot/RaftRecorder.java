@@ -3,7 +3,7 @@ package io.picsou.etcd.replication.snapshot;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.connection.KvClient;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.history.RaftPosition;
 import io.picsou.etcd.replication.history.RaftProbe;
 import io.picsou.etcd.replication.history.RaftSample;

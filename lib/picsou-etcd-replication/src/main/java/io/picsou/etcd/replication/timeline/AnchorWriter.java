@@ -4,8 +4,8 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.keys.KeyIntervals;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.client.keys.ReservedKeys;
-import io.picsou.etcd.client.request.Requests;
 import java.util.List;
 import java.util.function.IntSupplier;
 

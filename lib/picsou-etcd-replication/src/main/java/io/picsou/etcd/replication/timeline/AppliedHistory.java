@@ -3,7 +3,7 @@ package io.picsou.etcd.replication.timeline;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.etcd.client.EtcdCaller;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.codec.FieldReader;
 import io.picsou.etcd.replication.codec.FieldWriter;
 import io.picsou.etcd.replication.records.SinkKeys;

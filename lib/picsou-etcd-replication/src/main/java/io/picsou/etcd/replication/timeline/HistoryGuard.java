@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.core.entry.Entry;
 import io.picsou.etcd.client.EtcdCaller;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.records.SinkCheckpoint;
 import io.picsou.etcd.replication.records.SinkKeys;
 import java.util.List;

@@ -9,7 +9,7 @@ import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.RevisionWatch;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.keys.KeyIntervals;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.rsm.UnansweredException;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.etcd.client.EtcdCaller;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.rsm.RsmException;
 import java.time.Duration;
 import org.slf4j.Logger;

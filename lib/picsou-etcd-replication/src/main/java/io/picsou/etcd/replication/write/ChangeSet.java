@@ -5,7 +5,7 @@ import com.google.common.hash.Hasher;
 import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.lease.KeyLease;
 import io.picsou.etcd.replication.lease.LeaseChanges;
 import io.picsou.etcd.replication.lease.SourceFact;

@@ -17,7 +17,7 @@ import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.keys.KeyIntervals;
 import io.picsou.etcd.client.keys.KeyPages;
 import io.picsou.etcd.client.keys.KeyText;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.lease.LeaseChanges;
 import io.picsou.etcd.replication.lease.LeaseKeys;
 import io.picsou.etcd.replication.lease.LeaseLedger;

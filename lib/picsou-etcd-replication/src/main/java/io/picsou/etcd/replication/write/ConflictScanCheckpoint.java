@@ -6,7 +6,7 @@ import io.etcd.jetcd.api.RequestOp;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.keys.KeyText;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.codec.StoredNumber;
 
 /**

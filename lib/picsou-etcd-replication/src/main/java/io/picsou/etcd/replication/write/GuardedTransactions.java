@@ -8,8 +8,8 @@ import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.Status;
 import io.picsou.etcd.client.connection.EtcdErrors;
-import io.picsou.etcd.client.request.NestedTransactions;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.NestedTransactions;
+import io.picsou.etcd.client.keys.Requests;
 import io.picsou.rsm.RsmException;
 import java.util.List;
 

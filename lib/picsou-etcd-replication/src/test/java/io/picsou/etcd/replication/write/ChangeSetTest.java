@@ -3,7 +3,7 @@ package io.picsou.etcd.replication.write;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
-import io.picsou.etcd.client.request.Requests;
+import io.picsou.etcd.client.keys.Requests;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

@@ -4,7 +4,7 @@ import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SINK;
 import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SOURCE;
 import static io.picsou.standby.pair.model.PairSide.items;
 
-import io.picsou.common.settings.HostPorts;
+import io.picsou.common.HostPorts;
 import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;

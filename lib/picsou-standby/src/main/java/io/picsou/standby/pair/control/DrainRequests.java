@@ -7,7 +7,7 @@ import io.picsou.standby.failover.Replication;
 import io.picsou.standby.failover.Site;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.progress.Time;
+import io.picsou.standby.pair.model.Time;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import java.time.Duration;
 import java.util.Map;

@@ -8,7 +8,7 @@ import io.picsou.standby.failover.Replication.Position;
 import io.picsou.standby.failover.SiteStatus;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.progress.Time;
+import io.picsou.standby.pair.model.Time;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import io.picsou.standby.planner.Request;
 import io.picsou.standby.planner.Step;

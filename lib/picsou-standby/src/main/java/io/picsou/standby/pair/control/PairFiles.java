@@ -1,8 +1,8 @@
 package io.picsou.standby.pair.control;
 
 import io.picsou.rsm.RsmException;
-import io.picsou.standby.pair.manifest.Manifests;
 import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.Manifests;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;

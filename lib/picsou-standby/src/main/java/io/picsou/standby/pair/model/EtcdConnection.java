@@ -12,7 +12,6 @@ import io.picsou.rsm.RsmException;
 import io.picsou.standby.failover.ClusterAccess;
 import io.picsou.standby.failover.Liveness;
 import io.picsou.standby.failover.Probes;
-import io.picsou.standby.pair.progress.ProgressOutput;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

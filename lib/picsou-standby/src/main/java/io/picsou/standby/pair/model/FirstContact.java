@@ -1,7 +1,5 @@
 package io.picsou.standby.pair.model;
 
-import io.picsou.standby.pair.progress.Background;
-import io.picsou.standby.pair.progress.Time;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;

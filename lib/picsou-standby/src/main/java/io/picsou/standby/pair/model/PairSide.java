@@ -1,6 +1,6 @@
 package io.picsou.standby.pair.model;
 
-import io.picsou.common.settings.HostPorts;
+import io.picsou.common.HostPorts;
 import io.picsou.common.tls.PemFile;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.runner.InvalidConfigurationException;

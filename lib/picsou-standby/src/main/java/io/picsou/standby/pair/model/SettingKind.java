@@ -1,6 +1,6 @@
 package io.picsou.standby.pair.model;
 
-import io.picsou.common.settings.Setting;
+import io.picsou.common.Setting;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;

@@ -13,7 +13,7 @@ import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
-import io.picsou.standby.pair.progress.ProgressOutput;
+import io.picsou.standby.pair.model.ProgressOutput;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import io.picsou.standby.pair.rest.RestSecurity;
 import java.io.IOException;

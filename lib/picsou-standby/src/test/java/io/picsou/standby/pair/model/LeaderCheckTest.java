@@ -8,7 +8,6 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import io.picsou.common.local.LocalPorts;
 import io.picsou.rsm.RsmException;
-import io.picsou.standby.pair.progress.ProgressOutput;
 import io.picsou.standby.pair.rest.RestSecurity;
 import java.io.IOException;
 import java.net.InetSocketAddress;

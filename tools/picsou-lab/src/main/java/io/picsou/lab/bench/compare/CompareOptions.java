@@ -2,10 +2,10 @@ package io.picsou.lab.bench.compare;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
-import io.picsou.lab.bench.etcd.UpdateGenerator;
 import io.picsou.lab.bench.net.TcpConditions;
 import io.picsou.lab.bench.replica.FaultMode;
 import io.picsou.lab.bench.workload.Payloads;
+import io.picsou.lab.bench.workload.UpdateGenerator;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

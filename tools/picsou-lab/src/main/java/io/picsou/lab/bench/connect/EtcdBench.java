@@ -2,9 +2,9 @@ package io.picsou.lab.bench.connect;
 
 import io.picsou.lab.bench.compare.Spread;
 import io.picsou.lab.bench.connect.EtcdResult.Round;
-import io.picsou.lab.bench.etcd.EtcdLoad;
-import io.picsou.lab.bench.etcd.EtcdServers;
-import io.picsou.lab.bench.etcd.TimedWrites;
+import io.picsou.lab.bench.workload.EtcdLoad;
+import io.picsou.lab.bench.workload.EtcdServers;
+import io.picsou.lab.bench.workload.TimedWrites;
 import io.picsou.testkit.EtcdMembers;
 import io.picsou.testkit.Host;
 import io.picsou.testkit.ServerProcess;

@@ -5,7 +5,7 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.replication.apply.EtcdApplier;
-import io.picsou.lab.bench.etcd.EtcdClient;
+import io.picsou.lab.bench.workload.EtcdClient;
 import io.picsou.rsm.EntryApplier;
 import java.util.ArrayList;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.etcd.jetcd.api.TxnRequest;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.etcd.client.EtcdConfig;
-import io.picsou.lab.bench.etcd.EtcdClient;
+import io.picsou.lab.bench.workload.EtcdClient;
 import io.picsou.rsm.etcd.EtcdRevision;
 import java.util.ArrayList;
 import java.util.HashMap;

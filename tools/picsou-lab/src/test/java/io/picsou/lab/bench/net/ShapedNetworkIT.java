@@ -1,6 +1,6 @@
 package io.picsou.lab.bench.net;
 
-import static io.picsou.testkit.kafka.LocalKafkaOptions.LIBS;
+import static io.picsou.testkit.LocalKafkaOptions.LIBS;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;

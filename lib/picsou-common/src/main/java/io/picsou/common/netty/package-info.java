@@ -1,2 +1,0 @@
-/** The configuration of Netty that links and etcd clients have in common. */
-package io.picsou.common.netty;

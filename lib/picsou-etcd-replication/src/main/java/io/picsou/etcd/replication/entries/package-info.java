@@ -1,2 +1,0 @@
-/** Decodes the entries of an etcd log for readers other than etcd: sinks and people. */
-package io.picsou.etcd.replication.entries;

@@ -1,8 +1,0 @@
-package io.picsou.connect.source.checks;
-
-/**
- * What {@link MessageLimit} needs to know about a record.
- *
- * @param sequence the sequence number of its last entry
- */
-record CheckedRecord(long sequence, String topic, Object key, Object value) {}
