@@ -24,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.Callable;
@@ -345,7 +346,7 @@ class ChangeCaptureIT {
         read("rounds", topic, () -> topic.keys().containsKey("app/last"));
         assertThat(topic.changes()).as("seed %d", seed).isEqualTo(expected);
         assertThat(topic.keys()).as("seed %d", seed).isEqualTo(client.content("app/"));
-        System.out.printf("Seed %d: %,d changes, each once%n", seed, expected.size());
+        System.out.printf(Locale.ROOT, "Seed %d: %,d changes, each once%n", seed, expected.size());
       }
     }
   }
@@ -394,7 +395,11 @@ class ChangeCaptureIT {
           .isEmpty();
       assertThat(topic.snapshotRecords()).isBetween(keys, keys + 1);
       System.out.printf(
-          "Snapshot of %,d keys: %.1f s, %d compactions%n", keys, seconds, compactions.get());
+          Locale.ROOT,
+          "Snapshot of %,d keys: %.1f s, %d compactions%n",
+          keys,
+          seconds,
+          compactions.get());
     }
   }
 
@@ -430,8 +435,12 @@ class ChangeCaptureIT {
       assertThat(topic.changes()).hasSize(writes).doesNotHaveDuplicates();
       double written = lastWrite.get() / 1e9;
       System.out.printf(
+          Locale.ROOT,
           "%,d writes: in etcd after %.2f s, in the topic after %.2f s, ratio %.3f%n",
-          writes, written, captured, written / captured);
+          writes,
+          written,
+          captured,
+          written / captured);
     }
   }
 }

@@ -153,8 +153,13 @@ class FileLinkCostIT {
     StringBuilder text = new StringBuilder();
     for (int number = 1; number <= count; number++) {
       text.append(
-          "{\"id\":%s,\"account\":\"%x\",\"item\":%s,\"price\":%s,\"comment\":\""
-              .formatted(number, random.nextLong(), random.nextInt(99_999), random.nextInt(9_999)));
+          String.format(
+              Locale.ROOT,
+              "{\"id\":%s,\"account\":\"%x\",\"item\":%s,\"price\":%s,\"comment\":\"",
+              number,
+              random.nextLong(),
+              random.nextInt(99_999),
+              random.nextInt(9_999)));
       while (text.length() < number * LINE_BYTES) {
         text.append(words.get(random.nextInt(words.size()))).append(' ');
       }

@@ -167,7 +167,7 @@ class LinkSnapshotIT {
 
   private void startLink(String log, Map<String, String> more) throws Exception {
     String addresses =
-        "0@localhost:%d,1@localhost:%d,2@localhost:%d"
+        "0@localhost:%s,1@localhost:%s,2@localhost:%s"
             .formatted(LocalPorts.next(), LocalPorts.next(), LocalPorts.next());
     for (int i = 0; i < REPLICAS; i++) {
       String copy = log + "-copy-" + i;

@@ -42,7 +42,7 @@ class LinkTasksIT {
   @BeforeEach
   void open() {
     String addresses =
-        "0@localhost:%d,1@localhost:%d,2@localhost:%d"
+        "0@localhost:%s,1@localhost:%s,2@localhost:%s"
             .formatted(LocalPorts.next(), LocalPorts.next(), LocalPorts.next());
     for (int i = 0; i < 3; i++) {
       PicsouSourceTask receiver = new PicsouSourceTask();

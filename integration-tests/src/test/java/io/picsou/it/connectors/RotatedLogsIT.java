@@ -85,7 +85,7 @@ class RotatedLogsIT extends FileLinks {
         IntStream.range(0, 3)
             .mapToObj(replica ->
                 """
-                {"partition": {"rsm": "lost%s"}, "offset": {"seq": 1000, "file": "lost-a-%d.txt.1.gz"}}\
+                {"partition": {"rsm": "lost%s"}, "offset": {"seq": 1000, "file": "lost-a-%s.txt.1.gz"}}\
                 """
                     .formatted(replica == 0 ? "" : "/" + replica, replica))
             .collect(Collectors.joining(","));

@@ -73,13 +73,13 @@ final class ExporterRules {
             .formatted(beans.types(), String.join(", ", tags), names, micros ? "_micros" : ""));
     rule.append("    cache: true\n    attrNameSnakeCase: true\n");
     rule.append(
-        "    name: picsou_$1%s_$%d%s\n"
+        "    name: picsou_$1%s_$%s%s\n"
             .formatted(beans.suffix(), tags.size() + 2, micros ? "_seconds" : ""));
     rule.append(
         micros ? "    type: GAUGE\n    valueFactor: 0.000001\n" : "    type: " + kind + "\n");
     rule.append("    labels:\n");
     for (int i = 0; i < tags.size(); i++) {
-      rule.append("      %s: $%d\n".formatted(tags.get(i).replaceFirst("=.*", ""), i + 2));
+      rule.append("      %s: $%s\n".formatted(tags.get(i).replaceFirst("=.*", ""), i + 2));
     }
     return rule.toString();
   }

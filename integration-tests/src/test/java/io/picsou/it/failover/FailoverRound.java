@@ -112,9 +112,9 @@ final class FailoverRound {
       outside.forEach((site, value) ->
           assertThat(sites.content(site, "outside")).isEqualTo(Map.of("outside", value)));
     } catch (AssertionError | RuntimeException e) {
-      throw new AssertionError("seed %d%n%s%n%s".formatted(seed, story, e), e);
+      throw new AssertionError("seed %s%n%s%n%s".formatted(seed, story, e), e);
     }
-    System.out.printf("seed %d: %d writes, %s: right%n", seed, writes, counts);
+    System.out.printf("seed %s: %s writes, %s: right%n", seed, writes, counts);
     return primary;
   }
 
@@ -239,7 +239,7 @@ final class FailoverRound {
     List<Restore> kinds = List.of(Restore.values());
     Restore kind = kinds.get(random.nextInt(kinds.size()));
     Path backup = backups.get(random.nextInt(backups.size()));
-    tell("restored: %d, %s, %s".formatted(site, kind, backup.getFileName()));
+    tell("restored: %s, %s, %s".formatted(site, kind, backup.getFileName()));
     count(kind.name());
     acknowledged.forgetOnlyAt(site, sites.all().stream().map(this::content).toList());
     sites.restore(site, kind, backup);
@@ -360,7 +360,7 @@ final class FailoverRound {
     if (sites.isDown(site)) {
       return;
     }
-    tell("writes %d to %d at %d".formatted(writes + 1, writes + count, site));
+    tell("writes %s to %s at %s".formatted(writes + 1, writes + count, site));
     for (int i = 0; i < count; i++) {
       writeOne(site, random);
     }
@@ -407,7 +407,7 @@ final class FailoverRound {
         sites.all().stream()
             .filter(each -> !sites.isDown(each) && sites.content(each, key).containsKey(key))
             .toList();
-    tell("deleted %s at %d".formatted(key, site));
+    tell("deleted %s at %s".formatted(key, site));
     sites.delete(site, key);
     acknowledged.delete(key, keys.get(key), witnesses);
   }
@@ -431,7 +431,7 @@ final class FailoverRound {
     for (int site : sites.all()) {
       text = text.replace(deployment.clusters().get(site).endpoints(), "<" + site + ">");
     }
-    tell("%s(exit code %d)".formatted(text, result.code()));
+    tell("%s(exit code %s)".formatted(text, result.code()));
     return result;
   }
 

@@ -26,7 +26,7 @@ final class LifeCycle {
   static void run(Path directory, long seed, Plan plan) throws IOException, InterruptedException {
     History history = new History();
     Causes causes = new Causes();
-    String replay = "make test SUITE=life-cycle SEED=%d PLAN=%s".formatted(seed, plan);
+    String replay = "make test SUITE=life-cycle SEED=%s PLAN=%s".formatted(seed, plan);
     String current = "The setup";
     Journal.add(replay);
     try (Deployment pair = new Deployment(directory, seed)) {
@@ -41,7 +41,7 @@ final class LifeCycle {
         clients.resume();
         int number = 0;
         for (Step step : plan.steps()) {
-          current = "Step %d of %d (%s)".formatted(++number, plan.steps().size(), step);
+          current = "Step %s of %s (%s)".formatted(++number, plan.steps().size(), step);
           Journal.add("=== %s, with the primary %s".formatted(current, pair.primary().name()));
           life.take(step);
           monitor.check();
@@ -53,7 +53,7 @@ final class LifeCycle {
               .formatted(current, directory, replay, Throwables.getRootCause(e)),
           e);
     }
-    Journal.add("All %d steps have passed.".formatted(plan.steps().size()));
+    Journal.add("All %s steps have passed.".formatted(plan.steps().size()));
   }
 
   private void take(Step step) throws IOException, InterruptedException {

@@ -136,7 +136,7 @@ class HostFaultsIT {
 
   private void run(String name, KafkaJvm jvm, Map<String, String> settings, Scenario scenario)
       throws Exception {
-    say("Seed %d, %s workers".formatted(SEED, name));
+    say("Seed %s, %s workers".formatted(SEED, name));
     Path directory = WORK.resolve(name);
     Path plugins = directory.resolve("plugins");
     TestFiles.unpack(TestFiles.sourceArchive(), plugins);
@@ -301,7 +301,7 @@ class HostFaultsIT {
     healthy = (host + 1) % HOSTS;
     client.useMember(healthy);
     say(
-        "%s %s of host %d, with tasks of %s"
+        "%s %s of host %s, with tasks of %s"
             .formatted(fault, which, host, runningAt(host, site.connectors(healthy))));
     site.fail(host, which, fault);
   }
@@ -321,7 +321,7 @@ class HostFaultsIT {
     }
     isStallPredicted = false;
     say(
-        "Pause after %s: %d ms"
+        "Pause after %s: %s ms"
             .formatted(event, Duration.ofNanos(System.nanoTime() - start).toMillis()));
     assertNoTaskHasFailed();
   }

@@ -160,7 +160,7 @@ class MembershipIT {
       assertThat(worker.rest().failures("a-to-b-" + connector)).isEmpty();
     }
     System.out.printf(
-        "When %s, replication pauses for %d ms%n",
+        "When %s, replication pauses for %s ms%n",
         what, Duration.ofNanos(longestPause.get()).toMillis());
   }
 

@@ -14,8 +14,8 @@ final class PairLines {
     %1$s.etcd.endpoints=%2$s
     %1$s.etcd.include.prefixes=app/
     %1$s.workers=%3$s
-    %1$s.picsou.receiving.places=127.0.0.1:%4$d-%5$d
-    %1$s.picsou.listen=127.0.0.1:%4$d-%5$d
+    %1$s.picsou.receiving.places=127.0.0.1:%4$s-%5$s
+    %1$s.picsou.listen=127.0.0.1:%4$s-%5$s
     """
         .formatted(
             name,

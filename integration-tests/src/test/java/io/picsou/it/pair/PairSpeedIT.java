@@ -381,8 +381,12 @@ class PairSpeedIT {
             lease = client.grant(TTL_SECONDS);
           }
           String key =
-              "app/%s/%03d/%016x"
-                  .formatted(leased ? "events" : "pods", i % DIRECTORIES, random.nextLong());
+              String.format(
+                  Locale.ROOT,
+                  "app/%s/%03d/%016x",
+                  leased ? "events" : "pods",
+                  i % DIRECTORIES,
+                  random.nextLong());
           random.nextBytes(noise);
           puts.add(EtcdClient.putOp(key, HexFormat.of().formatHex(noise).repeat(4), lease));
         }

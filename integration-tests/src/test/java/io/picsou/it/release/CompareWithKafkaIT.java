@@ -44,7 +44,7 @@ class CompareWithKafkaIT {
         """
         %s ../dist
         tar -xzf ../dist/picsou-*.tar.gz --strip-components=1
-        sed -i.orig 's/:7400,/:%d,/; s/:7401$/:%d/' examples/file/*.properties
+        sed -i.orig 's/:7400,/:%s,/; s/:7401$/:%s/' examples/file/*.properties
         """
             .formatted(
                 quote(TestFiles.examples().resolveSibling("scripts/dist.sh")),

@@ -66,7 +66,7 @@ final class OrderedReader {
       long offset = common.partitions().entriesThrough(each.partition(), startAfter);
       if (first.get(each) > offset) {
         throw missingEntry(
-            startAfter + 1, "%s begins at offset %d".formatted(each, first.get(each)), null);
+            startAfter + 1, "%s begins at offset %s".formatted(each, first.get(each)), null);
       }
       consumer.seek(each, offset);
     }
@@ -119,8 +119,8 @@ final class OrderedReader {
     int partition = record.partition();
     if (sequence < 1 || common.partitions().of(sequence) != partition) {
       throw new ShimException(
-          ("%s is entry %d, which belongs elsewhere: the topic was written with another number of"
-                  + " partitions than %d, or with another %s than %d")
+          ("%s is entry %s, which belongs elsewhere: the topic was written with another number of"
+                  + " partitions than %s, or with another %s than %s")
               .formatted(
                   RecordEntry.describe(record),
                   sequence,
@@ -131,7 +131,7 @@ final class OrderedReader {
     if (!buffer.add(partition, sequence, record.value())) {
       throw missingEntry(
           buffer.expected(partition),
-          "%s is entry %d".formatted(RecordEntry.describe(record), sequence),
+          "%s is entry %s".formatted(RecordEntry.describe(record), sequence),
           null);
     }
     receivedEntries++;
@@ -194,7 +194,7 @@ final class OrderedReader {
 
   private ShimException missingEntry(long sequence, String what, Exception cause) {
     return new ShimException(
-        "entry %d is not where it belongs in topic %s: %s. It was removed from the topic, or the"
+        "entry %s is not where it belongs in topic %s: %s. It was removed from the topic, or the"
                 .formatted(sequence, common.topic(), what)
             + " target is ahead of this topic or of another log",
         cause);

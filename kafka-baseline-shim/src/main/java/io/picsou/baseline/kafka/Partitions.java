@@ -12,7 +12,7 @@ record Partitions(int count, int stripe) {
   Partitions {
     if (count < 1 || stripe < 1) {
       throw new IllegalArgumentException(
-          "%d partitions and stripes of %d entries, must be at least 1".formatted(count, stripe));
+          "%s partitions and stripes of %s entries, must be at least 1".formatted(count, stripe));
     }
   }
 

@@ -116,7 +116,7 @@ public final class ProducerShim implements AutoCloseable {
       Frame own = reader.read(published.remaining(), VERIFY_TIMEOUT);
       if (own == null || !own.slice(sequence, sequence).bytes().equals(published)) {
         throw new ShimException(
-            "Entry %d of the log is missing, or differs from the one in topic %s. Put the original file back, or begin with a new topic"
+            "Entry %s of the log is missing, or differs from the one in topic %s. Put the original file back, or begin with a new topic"
                 .formatted(sequence, topic));
       }
     }

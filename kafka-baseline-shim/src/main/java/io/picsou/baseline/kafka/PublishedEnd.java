@@ -52,7 +52,7 @@ final class PublishedEnd {
       }
     }
     throw new ShimException(
-        "the last record of %s did not come within %d ms (%s)"
+        "the last record of %s did not come within %s ms (%s)"
             .formatted(partition, timeout.toMillis(), CommonSettings.UNREACHABLE));
   }
 }

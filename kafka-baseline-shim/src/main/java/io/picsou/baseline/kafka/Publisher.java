@@ -154,7 +154,7 @@ final class Publisher {
       throws InterruptedException {
     if (size > maxEntryBytes) {
       throw new ShimException(
-          "entry %d has %d bytes, but topic %s takes %d at most: raise its max.message.bytes"
+          "entry %s has %s bytes, but topic %s takes %s at most: raise its max.message.bytes"
               .formatted(sequence, size, settings.topic(), maxEntryBytes));
     }
     byte[] value = new byte[size];
@@ -203,7 +203,7 @@ final class Publisher {
       } else if (failure == null) {
         failure =
             new ShimException(
-                "entry %d was not taken by %s-%d: %s"
+                "entry %s was not taken by %s-%s: %s"
                     .formatted(
                         sequence, settings.topic(), partitions.of(sequence), problem.getMessage()),
                 problem);

@@ -31,7 +31,7 @@ final class RecordEntry {
   }
 
   static String describe(ConsumerRecord<?, ?> record) {
-    return "record %s-%d@%d".formatted(record.topic(), record.partition(), record.offset());
+    return "record %s-%s@%s".formatted(record.topic(), record.partition(), record.offset());
   }
 
   private static ShimException broken(ConsumerRecord<?, ?> record, String why) {

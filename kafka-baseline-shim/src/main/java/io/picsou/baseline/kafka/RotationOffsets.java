@@ -77,7 +77,7 @@ final class RotationOffsets {
     }
     if (acknowledged.after().sequence() > published) {
       throw error(
-          "is at line %d, but the topic lacks line %d. If the topic is new, delete the file"
+          "is at line %s, but the topic lacks line %s. If the topic is new, delete the file"
               .formatted(acknowledged.after().sequence(), published + 1),
           null);
     }

@@ -101,7 +101,7 @@ final class Topics implements AutoCloseable {
   private void create() throws InterruptedException {
     if (!settings.create()) {
       throw new ShimException(
-          "topic %s does not exist: create it with %d partitions, or set %s=true"
+          "topic %s does not exist: create it with %s partitions, or set %s=true"
               .formatted(topic, settings.partitions().count(), CommonSettings.CREATE));
     }
     NewTopic wanted = new NewTopic(topic, settings.partitions().count(), settings.replication());
@@ -111,7 +111,7 @@ final class Topics implements AutoCloseable {
     } catch (ExecutionException e) {
       if (e.getCause() instanceof InvalidReplicationFactorException) {
         throw new ShimException(
-            "topic %s cannot be created with %s=%d; set it to at most the number of brokers"
+            "topic %s cannot be created with %s=%s; set it to at most the number of brokers"
                 .formatted(topic, CommonSettings.REPLICATION, settings.replication()),
             e.getCause());
       }
@@ -125,7 +125,7 @@ final class Topics implements AutoCloseable {
     int wanted = settings.partitions().count();
     if (partitions != wanted) {
       throw new ShimException(
-          "topic %s has %d partitions, but %s times %s is %d: correct the settings, or name another topic"
+          "topic %s has %s partitions, but %s times %s is %s: correct the settings, or name another topic"
               .formatted(
                   topic,
                   partitions,
@@ -175,7 +175,7 @@ final class Topics implements AutoCloseable {
   /** Returns the error for a Kafka cluster that does not respond. */
   static ShimException unreachable(CommonSettings settings, Throwable cause) {
     return new ShimException(
-        "no answer from Kafka at %s within %d ms (%s): check %s, that the brokers run, and that %ssecurity.protocol matches their listener"
+        "no answer from Kafka at %s within %s ms (%s): check %s, that the brokers run, and that %ssecurity.protocol matches their listener"
             .formatted(
                 settings.bootstrap(),
                 settings.unreachableTimeout().toMillis(),

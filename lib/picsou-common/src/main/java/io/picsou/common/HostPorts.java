@@ -34,7 +34,7 @@ public record HostPorts(String host, int first, int last) {
     int count = last.port() - first.port() + 1;
     if (first.port() == 0 || count < 1 || count > MAX_PORTS) {
       throw new IllegalArgumentException(
-          "'%s' is not a range of 1 to %d ports; write host:first-last, such as w0:7100-7109"
+          "'%s' is not a range of 1 to %s ports; write host:first-last, such as w0:7100-7109"
               .formatted(text.strip(), MAX_PORTS));
     }
     return new HostPorts(first.host(), first.port(), last.port());

@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -78,8 +79,12 @@ public final class TextFile {
     }
     if (result.isError()) {
       throw invalid(
-          "%s: byte %02X is not %s, so the file has another encoding; save it as UTF-8"
-              .formatted(location(file, text), in.get(), charset));
+          String.format(
+              Locale.ROOT,
+              "%s: byte %02X is not %s, so the file has another encoding; save it as UTF-8",
+              location(file, text),
+              in.get(),
+              charset));
     }
     return text.indexOf(BYTE_ORDER_MARK) == 0 ? text.substring(1) : text;
   }

@@ -306,7 +306,7 @@ final class Topic {
   Replay replay(long offset) {
     if (source == null || !source.isRepeatable()) {
       throw new ConnectException(
-          ("topic %s: a sink needs offset %d again, which is confirmed and gone. Its source cannot"
+          ("topic %s: a sink needs offset %s again, which is confirmed and gone. Its source cannot"
                   + " read it again either. If the sink's target was emptied, remove the offsets"
                   + " file and start again: the sources then begin at their first entry")
               .formatted(name, offset));

@@ -53,7 +53,7 @@ class RotatedReplayTest {
 
   private static String lines(int day) {
     return IntStream.rangeClosed(1, LINES_PER_FILE)
-        .mapToObj(line -> "order %d\n".formatted(day * LINES_PER_FILE + line))
+        .mapToObj(line -> "order %s\n".formatted(day * LINES_PER_FILE + line))
         .collect(joining());
   }
 

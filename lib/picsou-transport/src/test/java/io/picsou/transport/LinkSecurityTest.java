@@ -129,7 +129,7 @@ class LinkSecurityTest {
     int cut = SECRET.length() * percent / 100;
     settings.put(
         "picsou.secret",
-        SECRET.replaceAll("([A-Za-z0-9+/]{%d})".formatted(percent + 11), "$1\r\n "));
+        SECRET.replaceAll("([A-Za-z0-9+/]{%s})".formatted(percent + 11), "$1\r\n "));
     assertThat(read(Side.SENDING).tls()).isNotNull();
 
     settings.put("picsou.secret", SECRET.substring(0, Math.min(cut, SECRET.length() - 30)));

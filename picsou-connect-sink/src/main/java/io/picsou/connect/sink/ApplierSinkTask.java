@@ -432,7 +432,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
       }
     } else {
       taskMetrics.failed(
-          "The task is still searching %s for entry %d. Check the brokers."
+          "The task is still searching %s for entry %s. Check the brokers."
               .formatted(consumer.partition(), cursor.next()));
     }
   }
@@ -467,7 +467,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     if ((applied == 0 || cursor.next() <= consumer.highest())
         && consumer.isSilentFor(NO_RECORDS_TIMEOUT)) {
       throw new RsmException(
-          "The target needs entry %d next, but no record comes when %s is read again. Check the brokers. %s"
+          "The target needs entry %s next, but no record comes when %s is read again. Check the brokers. %s"
               .formatted(applied + 1, consumer.partition(), Gap.REMEDY),
           true,
           null);

@@ -261,7 +261,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
     anotherLog =
         ("%s belongs to another log than the records before it: the logs differ %s. Either a source"
                 + " without an offset has read a rotated or replaced file, or two sources write to the"
-                + " topic. Sender %d of link %s sends nothing of that log. See"
+                + " topic. Sender %s of link %s sends nothing of that log. See"
                 + " docs/troubleshooting.md#another-log")
             .formatted(
                 RecordDecoder.describe(record), difference, link.replica(), link.link().id());

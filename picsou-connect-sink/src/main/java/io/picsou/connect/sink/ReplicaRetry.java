@@ -43,7 +43,7 @@ final class ReplicaRetry {
       LOG.error("The target of {} has failed", partition, failure);
     }
     String reason =
-        "The replica of %s has stopped, and tries again every %d s: %s"
+        "The replica of %s has stopped, and tries again every %s s: %s"
             .formatted(partition, INTERVAL.toSeconds(), failure.getMessage());
     stop = Optional.of(new Stop(partition, reason, applied, nanoTime.getAsLong()));
   }

@@ -78,7 +78,7 @@ final class StallMonitor {
 
   private String cause(Sender sender) {
     String vote =
-        (". Receivers also wait until enough senders agree on entry %d. Check that the other senders"
+        (". Receivers also wait until enough senders agree on entry %s. Check that the other senders"
                 + " and their sources run, and whether their logs differ there or end before it")
             .formatted(quacked + 1);
     return Objects.requireNonNullElse(
@@ -101,8 +101,8 @@ final class StallMonitor {
 
   private String message(long last, long nowNanos, Sender sender) {
     Duration waited = Duration.ofNanos(nowNanos - progressNanos);
-    return ("Link %s: entries %d to %d wait. Too few receivers have acknowledged any"
-            + " since %s, for %d s:\n%s\nCause: %s.")
+    return ("Link %s: entries %s to %s wait. Too few receivers have acknowledged any"
+            + " since %s, for %s s:\n%s\nCause: %s.")
         .formatted(
             link,
             quacked + 1,

@@ -149,7 +149,7 @@ public final class EtcdEntryConverter implements Converter, Versioned {
       }
     } catch (DataException e) {
       throw new DataException(
-          "Entry %d: %s with the prefix 'value.converter.' in the sink's configuration."
+          "Entry %s: %s with the prefix 'value.converter.' in the sink's configuration."
               .formatted(decoded.sequence(), e.getMessage()),
           e);
     }

@@ -78,7 +78,7 @@ abstract class FactorySourceTask extends LogSourceTask {
   final void onRead(Frame frame) {
     if (frame.first() != next && (frame.first() < next || !frame.isStart())) {
       throw RsmException.fatal(
-          ("%s gave entry %d where entry %d belongs. Return an empty entry for each index that has no"
+          ("%s gave entry %s where entry %s belongs. Return an empty entry for each index that has no"
                   + " command, and start a snapshot after a purge")
               .formatted(reader.name(), frame.first(), next));
     }

@@ -114,7 +114,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
     String difference = current.copyDifference();
     if (difference != null) {
       throw new ConnectException(
-          ("The file of receiver %d of link %s is a copy of another log than the one that now arrives:"
+          ("The file of receiver %s of link %s is a copy of another log than the one that now arrives:"
                   + " they differ %s. Nothing was overwritten. See docs/troubleshooting.md#another-log")
               .formatted(link.replica(), link.link().id(), difference));
     }
@@ -241,7 +241,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
 
   private ConnectException bindFailure(UncheckedIOException e) throws InterruptedException {
     String message =
-        ("Replica %d cannot listen: %s. Free the address, or change it in"
+        ("Replica %s cannot listen: %s. Free the address, or change it in"
                 + " picsou.receiving.replicas or picsou.listen.")
             .formatted(link.replica(), e.getMessage());
     if (nanoTime.getAsLong() - startedNanos > BIND_TIMEOUT.toNanos()) {

@@ -101,7 +101,7 @@ public final class Picsou {
       if (parsed.originalArgs().get(i).contains("\uFFFD")) {
         throw new CommandLine.ParameterException(
             parsed.commandSpec().commandLine(),
-            "Argument %d is not valid %s. Set LC_ALL to an installed locale with its encoding"
+            "Argument %s is not valid %s. Set LC_ALL to an installed locale with its encoding"
                 .formatted(i + 1, System.getProperty("native.encoding")));
       }
     }

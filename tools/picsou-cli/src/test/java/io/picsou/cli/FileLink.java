@@ -40,7 +40,7 @@ final class FileLink {
     this.directory = directory;
     this.name = name;
     List<Integer> ports = LocalPorts.next(2);
-    String receivers = "0@127.0.0.1:%d,1@127.0.0.1:%d".formatted(ports.get(0), ports.get(1));
+    String receivers = "0@127.0.0.1:%s,1@127.0.0.1:%s".formatted(ports.get(0), ports.get(1));
     for (int i = 0; i < 2; i++) {
       String a = name + "-a-" + i;
       String b = name + "-b-" + i;

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -336,7 +337,8 @@ class PromoteCommandIT extends TwoClustersFixture {
     for (int end = count; end > 0; end -= 100) {
       clientA.txn(
           IntStream.range(end - 100, end)
-              .mapToObj(i -> EtcdClient.putOp(LEASED + "%05d".formatted(i), "v" + i, lease))
+              .mapToObj(i ->
+                  EtcdClient.putOp(LEASED + String.format(Locale.ROOT, "%05d", i), "v" + i, lease))
               .toList());
     }
     clientA.compact(clientA.revision());

@@ -20,7 +20,7 @@ public final class BrokerContainer extends GenericContainer<BrokerContainer> {
   private static final String SCRIPT =
       """
       until [ -s %1$s ]; do sleep 0.1; done
-      sed -e '/^listeners=/s|$|,TESTCONTAINERS://:%2$d|' \\
+      sed -e '/^listeners=/s|$|,TESTCONTAINERS://:%2$s|' \\
         -e "/^advertised.listeners=/s|\\$|,TESTCONTAINERS://$(cat %1$s)|" \\
         -e '/^listener.security.protocol.map=/s|$|,TESTCONTAINERS:PLAINTEXT|' \\
         /picsou/broker.properties >/tmp/broker.properties

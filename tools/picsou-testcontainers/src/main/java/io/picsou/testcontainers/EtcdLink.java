@@ -117,7 +117,7 @@ public final class EtcdLink extends EtcdSites<EtcdLink> {
           .until(() -> applied() >= entry && received() >= entry);
     } catch (ConditionTimeoutException e) {
       throw new ConditionTimeoutException(
-          "entry %d is not everywhere after %d s: %s\n\n%s"
+          "entry %s is not everywhere after %s s: %s\n\n%s"
               .formatted(entry, timeout.toSeconds(), state(), describe()),
           e);
     }
@@ -143,7 +143,7 @@ public final class EtcdLink extends EtcdSites<EtcdLink> {
   private String state() {
     try {
       long read = workerA().rest().entry("etcd-source", MEMBERS);
-      return "read up to %d, received up to %d, applied up to %d"
+      return "read up to %s, received up to %s, applied up to %s"
           .formatted(read, received(), applied());
     } catch (RuntimeException e) {
       return "a server does not answer: " + e.getMessage();

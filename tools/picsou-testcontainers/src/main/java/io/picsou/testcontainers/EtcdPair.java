@@ -117,7 +117,7 @@ public final class EtcdPair extends EtcdSites<EtcdPair> {
     Result result = connect(line -> {}, subcommand, arguments);
     if (result.exitCode() != 0) {
       throw new IllegalStateException(
-          "picsou connect %s exited with code %d:%n%s"
+          "picsou connect %s exited with code %s:%n%s"
               .formatted(
                   subcommand,
                   result.exitCode(),

@@ -28,7 +28,7 @@ record Release(Path directory) {
     }
     if (found.size() != 1) {
       throw new IllegalArgumentException(
-          "%s must contain one file %s, but has %d. Use the directory that `make dist` writes."
+          "%s must contain one file %s, but has %s. Use the directory that `make dist` writes."
               .formatted(directory.toAbsolutePath(), glob, found.size()));
     }
     return found.get(0);

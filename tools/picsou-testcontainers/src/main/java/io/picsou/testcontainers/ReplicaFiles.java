@@ -81,13 +81,13 @@ record ReplicaFiles(Path directory) {
     for (int i = 0; i < Math.min(actual.size(), expected.size()); i++) {
       if (!actual.get(i).equals(expected.get(i))) {
         return Optional.of(
-            "has \"%s\" instead of \"%s\" in line %d."
+            "has \"%s\" instead of \"%s\" in line %s."
                 .formatted(actual.get(i), expected.get(i), i + 1));
       }
     }
     return actual.size() == expected.size()
         ? Optional.empty()
-        : Optional.of("has %d lines instead of %d.".formatted(actual.size(), expected.size()));
+        : Optional.of("has %s lines instead of %s.".formatted(actual.size(), expected.size()));
   }
 
   /** Leaves out a last line that the sink is still writing. */

@@ -43,7 +43,7 @@ public final class ReplicaTasks {
       throw new ConfigException(
           key,
           text,
-          "%s lists %d replicas, and each needs one of its own: set %s=%d or more"
+          "%s lists %s replicas, and each needs one of its own: set %s=%s or more"
               .formatted(setting, replicas, key, replicas));
     }
   }

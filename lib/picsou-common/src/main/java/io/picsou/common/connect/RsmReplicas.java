@@ -34,7 +34,7 @@ public final class RsmReplicas {
         throw new ConfigException(
             PATH,
             path,
-            "with %s=%d, each replica needs a file of its own: add %s to the path"
+            "with %s=%s, each replica needs a file of its own: add %s to the path"
                 .formatted(SETTING, count(config), PLACEHOLDER));
       }
     });

@@ -105,13 +105,13 @@ public record Cluster(String id, long epoch, List<Replica> replicas, Thresholds 
       Replica replica = replicas.get(i);
       if (replica.id() != i) {
         throw new IllegalArgumentException(
-            "cluster %s: replica ids must be 0 to %d, each once; found %d at position %d"
+            "cluster %s: replica ids must be 0 to %s, each once; found %s at position %s"
                 .formatted(id, replicas.size() - 1, replica.id(), i));
       }
       Integer duplicate = replica.address().isEmpty() ? null : addresses.put(replica.address(), i);
       if (duplicate != null) {
         throw new IllegalArgumentException(
-            "cluster %s: replicas %d and %d share address %s"
+            "cluster %s: replicas %s and %s share address %s"
                 .formatted(id, duplicate, i, replica.address()));
       }
     }
@@ -128,8 +128,8 @@ public record Cluster(String id, long epoch, List<Replica> replicas, Thresholds 
   static IllegalArgumentException tooLittleStake(String id, long total, Thresholds thresholds) {
     long toSend = thresholds.u() + thresholds.r() + 1;
     return new IllegalArgumentException(
-        ("cluster %s: u=%d and r=%d need a total stake of u+r+1=%d to send, and 2u+r+1=%d to receive,"
-                + " but its replicas have %d; add replicas or lower u and r")
+        ("cluster %s: u=%s and r=%s need a total stake of u+r+1=%s to send, and 2u+r+1=%s to receive,"
+                + " but its replicas have %s; add replicas or lower u and r")
             .formatted(
                 id,
                 thresholds.u(),

@@ -26,7 +26,7 @@ public record SigningCluster(long epoch, List<PublicKey> keys, List<Long> stakes
     require(epoch >= 0, "epoch " + epoch + " is negative");
     require(
         keys.size() == stakes.size(),
-        "%d keys for %d replicas; give one for each, in their order"
+        "%s keys for %s replicas; give one for each, in their order"
             .formatted(keys.size(), stakes.size()));
     require(new HashSet<>(keys).size() == keys.size(), "a key is listed twice");
     require(stakes.stream().allMatch(stake -> stake >= 1), "a stake is below 1");

@@ -57,7 +57,7 @@ public record LinkOptions(
     require(receiveWindowBytes > 0, "the receive window must be positive");
     require(
         sendWindowBytes <= roomFor(receiveWindowBytes),
-        ("the receive window of %d B must be at least twice the send window of %d B; otherwise"
+        ("the receive window of %s B must be at least twice the send window of %s B; otherwise"
                 + " entries after a gap could be dropped and resent forever")
             .formatted(receiveWindowBytes, sendWindowBytes));
     require(retentionBytes >= 0, "the retention must not be negative");

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Callable;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
@@ -77,7 +78,7 @@ class LargeRevisionsIT {
   private void fill(int count, long lease) {
     List<RequestOp> puts =
         IntStream.range(0, count)
-            .mapToObj(i -> putOp(PODS + "%085d".formatted(i), "v", lease))
+            .mapToObj(i -> putOp(PODS + String.format(Locale.ROOT, "%085d", i), "v", lease))
             .toList();
     Lists.partition(puts, 1_000).forEach(each -> atA.txn(NestedTransactions.within(128, each)));
   }
@@ -167,7 +168,7 @@ class LargeRevisionsIT {
     awaitCopy();
     copies.forEach(LogCopy::close);
 
-    String contested = PODS + "%085d".formatted(500);
+    String contested = PODS + String.format(Locale.ROOT, "%085d", 500);
     atB.put(contested, "b");
     atA.deletePrefix(PODS);
     fromA.start();

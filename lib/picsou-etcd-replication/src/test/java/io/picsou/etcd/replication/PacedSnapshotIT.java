@@ -16,6 +16,7 @@ import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.etcd.replication.records.SnapshotMarker;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Locale;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
@@ -57,7 +58,7 @@ class PacedSnapshotIT {
     target = to.client(0);
     long lease = source.grant(3_600);
     for (int i = 0; i < 160; i++) {
-      source.put("k%03d".formatted(i), "x".repeat(60_000), lease);
+      source.put(String.format(Locale.ROOT, "k%03d", i), "x".repeat(60_000), lease);
     }
     source.put("picsou/applied/interval/a", "v1 1");
     copy = new LogCopy(from, 0, to, settings(Duration.ofDays(1))).start();
@@ -119,7 +120,7 @@ class PacedSnapshotIT {
   @Test
   void aQueueWithAscendingKeysDoesNotOutrunIt() {
     for (int i = 0; i < 100; i++) {
-      source.put("queue%03d".formatted(i), "x".repeat(60_000));
+      source.put(String.format(Locale.ROOT, "queue%03d", i), "x".repeat(60_000));
     }
 
     awaitMarker(each -> each.from().toStringUtf8().startsWith("k1"));

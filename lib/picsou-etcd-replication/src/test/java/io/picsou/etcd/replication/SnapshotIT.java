@@ -58,7 +58,7 @@ class SnapshotIT {
 
   private void fill(int keys, int bytes) {
     for (int i = 0; i < keys; i++) {
-      source.put("k%04d".formatted(i), i + "x".repeat(bytes));
+      source.put(String.format(Locale.ROOT, "k%04d", i), i + "x".repeat(bytes));
     }
   }
 
@@ -168,7 +168,7 @@ class SnapshotIT {
         new Thread(() -> {
           try (EtcdClient client = new EtcdClient(from.endpoint(0))) {
             for (int i = 0; !done.get(); i++) {
-              client.put("k%04d".formatted(i % 600), "new" + i);
+              client.put(String.format(Locale.ROOT, "k%04d", i % 600), "new" + i);
               if (i % 20 == 0) {
                 client.compact(client.revision());
               }
@@ -196,7 +196,7 @@ class SnapshotIT {
   @Test
   void chunksMayBeLargerThanATransaction() {
     for (int i = 0; i < 120; i++) {
-      String prefix = "old%03d/".formatted(i);
+      String prefix = String.format(Locale.ROOT, "old%03d/", i);
       source.txn(IntStream.range(0, 100).mapToObj(k -> EtcdClient.putOp(prefix + k, "1")).toList());
     }
     copy.start();
@@ -215,7 +215,7 @@ class SnapshotIT {
   @Test
   void aChunkMayHaveManyKeysInManyIntervals() {
     for (int i = 0; i < 40; i++) {
-      String prefix = "%02d/".formatted(i);
+      String prefix = String.format(Locale.ROOT, "%02d/", i);
       source.txn(IntStream.range(0, 100).mapToObj(k -> EtcdClient.putOp(prefix + k, "1")).toList());
     }
     compact();
@@ -318,7 +318,7 @@ class SnapshotIT {
       } else {
         source.put(marker, "Begin!");
       }
-      source.put("k%04d".formatted(i * 50), "new");
+      source.put(String.format(Locale.ROOT, "k%04d", i * 50), "new");
     }
     Awaitility.await()
         .untilAsserted(() -> assertThat(source.content().get(marker)).endsWith("end"));

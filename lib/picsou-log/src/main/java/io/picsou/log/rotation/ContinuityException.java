@@ -1,6 +1,7 @@
 package io.picsou.log.rotation;
 
 import java.io.IOException;
+import java.util.Locale;
 
 /**
  * The files do not show which line comes next. A rotation in progress can cause that for a moment.
@@ -35,6 +36,6 @@ public class ContinuityException extends IOException {
   /** Creates an exception whose message is a format string with its arguments. */
   @SuppressWarnings("AnnotateFormatMethod") // The plugins do not ship Error Prone's annotations.
   public ContinuityException(String reason, Object... arguments) {
-    super(reason.formatted(arguments));
+    super(String.format(Locale.ROOT, reason, arguments));
   }
 }

@@ -12,7 +12,7 @@ public final class CorruptLogException extends RsmException {
 
   CorruptLogException(Path path, long sequence, long offset, String what) {
     super(
-        "%s is damaged: record %d at byte %d: %s. Entries up to %d are intact. Restore the file from a backup or from another replica of the same log. Write the replacement under another name and rename it, then start again"
+        "%s is damaged: record %s at byte %s: %s. Entries up to %s are intact. Restore the file from a backup or from another replica of the same log. Write the replacement under another name and rename it, then start again"
             .formatted(path, sequence, offset, what, sequence - 1),
         false,
         null);

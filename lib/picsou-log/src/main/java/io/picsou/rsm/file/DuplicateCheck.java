@@ -58,7 +58,7 @@ final class DuplicateCheck {
       }
     } catch (IOException e) {
       throw new RsmException(
-          "cannot compare entry %d with %s: %s".formatted(run.first(), path, e), true, e);
+          "cannot compare entry %s with %s: %s".formatted(run.first(), path, e), true, e);
     }
   }
 
@@ -140,7 +140,7 @@ final class DuplicateCheck {
 
   private RsmException anotherLog(long sequence) {
     return RsmException.fatal(
-        ("%s is a copy of another log: its entry %d differs from the one that has arrived. Nothing"
+        ("%s is a copy of another log: its entry %s differs from the one that has arrived. Nothing"
                 + " was overwritten. Give each log its own file.path and topic")
             .formatted(path, sequence));
   }

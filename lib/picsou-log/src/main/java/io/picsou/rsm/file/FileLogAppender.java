@@ -162,7 +162,7 @@ public final class FileLogAppender implements AutoCloseable {
     boolean gap = run.first() > last + 1 && EntryCodec.decodeAt(run.bytes(), 0).isStart();
     if (!gap && run.first() != last + 1) {
       throw RsmException.fatal(
-          "cannot append entry %d to %s, whose last entry is %d: entries must continue the log"
+          "cannot append entry %s to %s, whose last entry is %s: entries must continue the log"
               .formatted(run.first(), path, last));
     }
     Frame rest = run;
@@ -293,7 +293,7 @@ public final class FileLogAppender implements AutoCloseable {
       failed = false;
     } catch (IOException e) {
       throw new RsmException(
-          ("cannot %s log %s: %s. Entries up to %d are safe. Free disk space or repair the"
+          ("cannot %s log %s: %s. Entries up to %s are safe. Free disk space or repair the"
                   + " disk, then restart")
               .formatted(what, path, e, durable.sequence()),
           false,
@@ -304,7 +304,7 @@ public final class FileLogAppender implements AutoCloseable {
   private void requireHealthy() {
     if (failed) {
       throw RsmException.fatal(
-          "nothing more is written to log %s, because an earlier write failed; entries up to %d are safe"
+          "nothing more is written to log %s, because an earlier write failed; entries up to %s are safe"
               .formatted(path, durable.sequence()));
     }
   }

@@ -314,7 +314,7 @@ final class FollowedFile implements OpenFile {
 
   static RsmException removed(Path path, long read) {
     return new ReplacedLogException(
-        "%s was removed while it was being read, after entry %d. %s".formatted(path, read, REMEDY));
+        "%s was removed while it was being read, after entry %s. %s".formatted(path, read, REMEDY));
   }
 
   private Stamp readStamp() throws IOException {
@@ -330,7 +330,7 @@ final class FollowedFile implements OpenFile {
 
   static RsmException anotherLog(Path path, String finding, long read) {
     return new ReplacedLogException(
-        "%s %s, but entries up to %d were read from it before: it was rotated, truncated or replaced. %s"
+        "%s %s, but entries up to %s were read from it before: it was rotated, truncated or replaced. %s"
             .formatted(path, finding, read, REMEDY));
   }
 

@@ -96,7 +96,7 @@ final class LineSegments implements EntryApplier {
     } catch (IOException e) {
       // The next segment may exist, so only a new writer can tell where to continue.
       throw new RsmException(
-          "cannot start a new segment in %s: %s. Lines up to %d are safe. Free disk space or repair the disk"
+          "cannot start a new segment in %s: %s. Lines up to %s are safe. Free disk space or repair the disk"
               .formatted(log, e, next - 1),
           false,
           e);

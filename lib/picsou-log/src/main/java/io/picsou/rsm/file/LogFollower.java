@@ -304,7 +304,7 @@ final class LogFollower extends PollingReader {
   @Override
   public String outage() {
     if (missing && offset.sequence() > 0) {
-      return "log %s was moved or deleted after entry %d was read"
+      return "log %s was moved or deleted after entry %s was read"
           .formatted(path, offset.sequence());
     }
     return missing ? "log " + path + " does not exist yet" : mismatch;

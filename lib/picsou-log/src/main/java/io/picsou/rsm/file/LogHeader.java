@@ -56,7 +56,7 @@ final class LogHeader {
     }
     if (found.limit() == BYTES && found.slice(0, MAGIC.length).equals(ByteBuffer.wrap(MAGIC))) {
       throw RsmException.fatal(
-          "%s: log format version %d, this program reads versions up to %d; use the program that wrote it"
+          "%s: log format version %s, this program reads versions up to %s; use the program that wrote it"
               .formatted(path, found.getInt(MAGIC.length), VERSION_WITH_GAPS));
     }
     if (Segments.isText(path)) {

@@ -72,7 +72,7 @@ final class ReaderSync {
       if (!isUnsupported(e)) {
         failure =
             new RsmException(
-                ("cannot sync %s: %s. Entries from %d on may not be durable, so they are not sent."
+                ("cannot sync %s: %s. Entries from %s on may not be durable, so they are not sent."
                         + " Repair the disk, restart the log's writer, and then restart the task")
                     .formatted(log, e, first),
                 false,

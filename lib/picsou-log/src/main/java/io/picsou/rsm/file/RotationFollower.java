@@ -205,7 +205,7 @@ final class RotationFollower extends PollingReader {
     String page = "See docs/repair-log-files.md#a-rotated-file-is-missing";
     return line == 0
         ? "%s cannot be read from its beginning. %s %s".formatted(path, finding, page)
-        : ("%s cannot be followed after line %d, which is where this source has stopped or last"
+        : ("%s cannot be followed after line %s, which is where this source has stopped or last"
                 + " committed. %s Do not reset the offsets. %s")
             .formatted(path, line, finding, page);
   }
@@ -248,7 +248,7 @@ final class RotationFollower extends PollingReader {
   private byte[] join(byte[] first, byte[] second) {
     if ((long) first.length + second.length > LineScanner.MAX_LINE_BYTES) {
       throw RsmException.fatal(
-          "%s: line %d spans several files, and has more than %d bytes, which is the limit for an entry"
+          "%s: line %s spans several files, and has more than %s bytes, which is the limit for an entry"
               .formatted(path, last + 1, LineScanner.MAX_LINE_BYTES));
     }
     return ByteBuffer.allocate(first.length + second.length).put(first).put(second).array();

@@ -190,7 +190,7 @@ final class Segments {
 
   static RsmException trimmed(Path log, long needed, long first) {
     return RsmException.fatal(
-        ("%s: entry %d is needed next, but it was deleted: the log now starts at entry %d. Restore"
+        ("%s: entry %s is needed next, but it was deleted: the log now starts at entry %s. Restore"
                 + " the deleted segments from a backup or from another replica")
             .formatted(log, needed, first));
   }

@@ -12,7 +12,7 @@ package io.picsou.rsm.file;
 public record TornTail(long offset, long bytes, long sequence, String what) {
   @Override
   public String toString() {
-    return "torn tail: %d bytes from byte %d on, where entry %d belongs: %s"
+    return "torn tail: %s bytes from byte %s on, where entry %s belongs: %s"
         .formatted(bytes, offset, sequence, what);
   }
 }

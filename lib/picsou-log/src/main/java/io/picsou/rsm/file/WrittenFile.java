@@ -33,7 +33,7 @@ record WrittenFile(Path path, Object fileKey) {
       throw new RsmException("cannot read the attributes of log " + path + ": " + e, true, e);
     }
     throw new SetBackException(
-        "log %s was %s while entries up to %d were in it; restart the task to resume from what is there"
+        "log %s was %s while entries up to %s were in it; restart the task to resume from what is there"
             .formatted(path, how, applied));
   }
 }

@@ -22,6 +22,7 @@ import java.util.Deque;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -230,7 +231,7 @@ final class RotatedLog {
   private String time() {
     return day.atStartOfDay()
         .plusMinutes(rotations)
-        .format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss"));
+        .format(DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT));
   }
 
   private Path named(String suffix) {
@@ -279,7 +280,7 @@ final class RotatedLog {
         compress(newest, named(name + ".gz"));
       }
       case LOG4J_NOMAX, LOG4J_WITHOUT_DATE -> {
-        String date = day.format(DateTimeFormatter.ofPattern("MM-dd-yyyy-"));
+        String date = day.format(DateTimeFormatter.ofPattern("MM-dd-yyyy-", Locale.ROOT));
         rename(rotator == Rotator.LOG4J_NOMAX ? log4jName(date, ofDay) : log4jName("", rotations));
         compress(newest);
       }

@@ -26,6 +26,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.FutureTask;
@@ -124,7 +125,7 @@ class RotatorsIT {
   }
 
   private static String line(int number) {
-    return "%099d".formatted(number);
+    return String.format(Locale.ROOT, "%099d", number);
   }
 
   private void writeLine(Application application) throws Exception {
@@ -327,7 +328,7 @@ class RotatorsIT {
   private static String numbersOf(Path file) {
     return Pattern.compile("\\d+")
         .matcher(file.getFileName().toString())
-        .replaceAll(number -> "%09d".formatted(Long.parseLong(number.group())));
+        .replaceAll(number -> String.format(Locale.ROOT, "%09d", Long.parseLong(number.group())));
   }
 
   private void verifyLines(int lines, AtomicInteger copied) {

@@ -39,7 +39,7 @@ record Context(
       operator.say("Another command is %s. Waiting for it to end.".formatted(activity));
       if (!ownership.awaitVacancy(timeout)) {
         throw RsmException.fatal(
-            ("Another command is still %s after %d s. Let it finish or stop it, then repeat"
+            ("Another command is still %s after %s s. Let it finish or stop it, then repeat"
                     + " this command.")
                 .formatted(activity, timeout.toSeconds()));
       }

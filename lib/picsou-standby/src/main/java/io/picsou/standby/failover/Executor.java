@@ -130,7 +130,7 @@ public final class Executor {
       context
           .operator()
           .say(
-              ("Next, bump the revision of %s by %d, as docs/install.md#bump-a-standby describes."
+              ("Next, bump the revision of %s by %s, as docs/install.md#bump-a-standby describes."
                       + " Until then, a failover to %1$s needs --skip revision, because watches would miss events."
                       + " A bump restores the whole cluster, so make it only if no client writes any key to %1$s.")
                   .formatted(target().name(), gap.bump()));

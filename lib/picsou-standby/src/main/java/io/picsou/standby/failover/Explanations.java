@@ -52,9 +52,9 @@ record Explanations(Site source, Site target, Operator operator) {
       case WORKERS_UNREACHABLE, FOREIGN_CONNECTORS -> connectors;
       case SPLIT_BRAIN -> splitBrain(observed);
       case TARGET_IS_PRIMARY ->
-          ("%s was promoted to primary in epoch %d, so %s may not overwrite it. To make %3$s its"
+          ("%s was promoted to primary in epoch %s, so %s may not overwrite it. To make %3$s its"
                   + " standby, run: %s%nTo give up all writes to %1$s since the promotion instead,"
-                  + " add --discard-epoch %d to: %s")
+                  + " add --discard-epoch %s to: %s")
               .formatted(
                   targetName(),
                   observed.target().epoch(),
@@ -63,9 +63,9 @@ record Explanations(Site source, Site target, Operator operator) {
                   observed.source().consentFor(observed.target(), plan.obstacle()),
                   operator.replicateCommand(source, target));
       case RANGE_IS_PRIMARY ->
-          ("%s was promoted to primary in epoch %d for %s, so %s may not overwrite them. Leave these"
+          ("%s was promoted to primary in epoch %s for %s, so %s may not overwrite them. Leave these"
                   + " keys out.%nTo give up all writes to them since the promotion instead, first"
-                  + " replicate only these keys, with --discard-epoch %d")
+                  + " replicate only these keys, with --discard-epoch %s")
               .formatted(
                   targetName(),
                   plan.obstacle().epoch(),
@@ -82,7 +82,7 @@ record Explanations(Site source, Site target, Operator operator) {
                   KeyText.of(target.keys().role()));
       case SOURCE_DEMOTED ->
           ("%s is no longer the primary: a switch has moved its clients to another cluster in epoch"
-                  + " %d. Make %s a standby of that cluster, and switch from there.%nIf that cluster"
+                  + " %s. Make %s a standby of that cluster, and switch from there.%nIf that cluster"
                   + " is lost, run: %s")
               .formatted(
                   sourceName(),
@@ -91,7 +91,7 @@ record Explanations(Site source, Site target, Operator operator) {
                   operator.promoteLostCommand(source));
       case SOURCE_IS_STANDBY -> sourceIsStandby(observed);
       case SOURCE_IS_PRIMARY ->
-          ("%s was promoted to primary in epoch %d, and %s does not have its writes. First make"
+          ("%s was promoted to primary in epoch %s, and %s does not have its writes. First make"
                   + " %3$s its standby: %s")
               .formatted(
                   sourceName(),
@@ -263,12 +263,12 @@ record Explanations(Site source, Site target, Operator operator) {
     String epochs =
         from.epoch() == to.epoch()
             ? "epoch " + to.epoch()
-            : "epochs %d and %d, and neither descends from the other"
+            : "epochs %s and %s, and neither descends from the other"
                 .formatted(from.epoch(), to.epoch());
     return ("Split brain: both %s and %s were promoted in %s. Nothing was changed. Stop the"
             + " clients of the cluster that you give up. Its writes are saved to a rescue file.%n"
-            + "To keep %1$s, run: %s --discard-epoch %d%n"
-            + "To keep %2$s, run: %s --discard-epoch %d")
+            + "To keep %1$s, run: %s --discard-epoch %s%n"
+            + "To keep %2$s, run: %s --discard-epoch %s")
         .formatted(
             sourceName(),
             targetName(),
@@ -380,9 +380,9 @@ record Explanations(Site source, Site target, Operator operator) {
     String role =
         state.role() == null
             ? "no role yet"
-            : "the role %s in epoch %d".formatted(state.role(), state.epoch());
+            : "the role %s in epoch %s".formatted(state.role(), state.epoch());
     String text =
-        "%s has %s, and is at revision %d.".formatted(site.name(), role, state.revision());
+        "%s has %s, and is at revision %s.".formatted(site.name(), role, state.revision());
     return state.checkpoint() == null
         ? text
         : "%s It has %s.".formatted(text, checkpoint(state.checkpoint()));
@@ -404,7 +404,7 @@ record Explanations(Site source, Site target, Operator operator) {
    */
   String step(Step step) {
     if (step instanceof Step.WriteRecord write) {
-      return "%srecord %s as %s in epoch %d"
+      return "%srecord %s as %s in epoch %s"
           .formatted(
               write.fence() ? "fence its writers and " : "",
               write.side() == Step.Side.SOURCE ? sourceName() : targetName(),
@@ -433,7 +433,7 @@ record Explanations(Site source, Site target, Operator operator) {
     } else if (step instanceof Step.Drain) {
       return "apply the entries that are in transit to " + targetName();
     } else if (step instanceof Step.Fence fence) {
-      return "fence replication to %s and begin epoch %d"
+      return "fence replication to %s and begin epoch %s"
           .formatted(targetName(), fence.record().epoch());
     } else if (step instanceof Step.VerifySource) {
       return "verify that %s has accepted no further write".formatted(sourceName());

@@ -94,7 +94,7 @@ public final class Liveness {
     }
     Duration period = heartbeat.isEmpty() ? MIN_PERIOD : period(standby, stored, heartbeat.get());
     operator.say(
-        "Waiting up to %d s to see whether %s still receives from its source."
+        "Waiting up to %s s to see whether %s still receives from its source."
             .formatted(period.toSeconds(), standby.name()));
     long deadline = System.nanoTime() + period.toNanos();
     while (System.nanoTime() - deadline < 0) {

@@ -194,7 +194,7 @@ final class Rejoiner {
     seeder
         .operator()
         .say(
-            "%s stays a complete copy. Replication continues after revision %d of %s."
+            "%s stays a complete copy. Replication continues after revision %s of %s."
                 .formatted(target.name(), proven.start().revision(), source.name()));
     return Outcome.DONE;
   }

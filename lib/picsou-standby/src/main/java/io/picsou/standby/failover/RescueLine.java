@@ -8,6 +8,7 @@ import io.picsou.standby.failover.RescueFile.Kind;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Parses one line of a rescue file, which a person may have edited. Errors never quote the line,
@@ -85,8 +86,11 @@ final class RescueLine {
     int invisible = INVISIBLE.indexIn(word);
     if (invisible >= 0) {
       throw new IllegalArgumentException(
-          "the %s has the invisible character U+%04X; delete it, or write its bytes as %%XX"
-              .formatted(what, (int) word.charAt(invisible)));
+          String.format(
+              Locale.ROOT,
+              "the %s has the invisible character U+%04X; delete it, or write its bytes as %%XX",
+              what,
+              (int) word.charAt(invisible)));
     }
     ByteString text = ByteString.copyFromUtf8(word);
     ByteString.Output bytes = ByteString.newOutput(text.size());

@@ -164,7 +164,7 @@ public final class RescueReader implements Closeable {
   }
 
   private InvalidFileException invalid(String problem) {
-    return new InvalidFileException("%s:%d: %s".formatted(name, Math.max(1, lineNumber), problem));
+    return new InvalidFileException("%s:%s: %s".formatted(name, Math.max(1, lineNumber), problem));
   }
 
   @Override

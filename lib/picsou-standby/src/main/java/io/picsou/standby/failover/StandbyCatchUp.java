@@ -137,7 +137,7 @@ final class StandbyCatchUp {
         progress.reset();
       } else if (progress.exceeds(timeout)) {
         throw RsmException.fatal(
-            "%s has made no progress for %d s, and has %s. Check replication with picsou status, then repeat this command."
+            "%s has made no progress for %s s, and has %s. Check replication with picsou status, then repeat this command."
                 .formatted(
                     target.name(), timeout.toSeconds(), Explanations.checkpoint(checkpoint)));
       }
@@ -395,7 +395,7 @@ final class StandbyCatchUp {
           }
           if (total.exceeds(timeout)) {
             throw RsmException.fatal(
-                ("%s is still receiving writes after %d s, so it was not promoted. If its source"
+                ("%s is still receiving writes after %s s, so it was not promoted. If its source"
                         + " is alive, use a planned switch without --lost. If it is applying a"
                         + " backlog, repeat this command.")
                     .formatted(target.name(), timeout.toSeconds()));

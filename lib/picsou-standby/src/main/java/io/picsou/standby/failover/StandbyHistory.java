@@ -60,7 +60,7 @@ public record StandbyHistory(Site primary, Site standby, Operator operator) {
         inTransit > 0 && inTransit > RoleStore.header(primary).getRevision()
             ? Optional.of(
                 explain(
-                    "%s has lost revision %d, which was on its way to %s"
+                    "%s has lost revision %s, which was on its way to %s"
                         .formatted(primary.name(), inTransit, standby.name())))
             : findDivergence(/* comparesKeys= */ true);
     if (problem.isPresent()) {
@@ -83,7 +83,7 @@ public record StandbyHistory(Site primary, Site standby, Operator operator) {
     if (verdict == TimelineStore.Verdict.DIVERGED) {
       return Optional.of(
           explain(
-              "%s has lost data that %s has: their histories up to revision %d differ, as after a restore or --force-new-cluster"
+              "%s has lost data that %s has: their histories up to revision %s differ, as after a restore or --force-new-cluster"
                   .formatted(primary.name(), standby.name(), history.revision())));
     }
     long revision = history == null ? checkpoint.revision() : history.revision();

@@ -171,7 +171,7 @@ public final class MirrorCheck implements AutoCloseable {
       }
       pause(
           deadline,
-          "revision %d of the source or revision %d of the target was compacted, and no %s is running"
+          "revision %s of the source or revision %s of the target was compacted, and no %s is running"
               .formatted(revision(), targetRevision, sinkCheckpoint == null ? "mirror" : "link"));
       awaitRevisions();
     }
@@ -196,7 +196,7 @@ public final class MirrorCheck implements AutoCloseable {
     List<String> all = new ArrayList<>(members.notes());
     if (unrecordedLeases > 0) {
       all.add(
-          "Not checked: the leases of %d keys. They are not replicated, or not yet, or this user may not read their records."
+          "Not checked: the leases of %s keys. They are not replicated, or not yet, or this user may not read their records."
               .formatted(unrecordedLeases));
     }
     return List.copyOf(all);

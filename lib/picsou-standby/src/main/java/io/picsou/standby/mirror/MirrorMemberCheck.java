@@ -20,6 +20,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -68,8 +69,12 @@ final class MirrorMemberCheck implements AutoCloseable {
             .filter(key -> !other.getMore() || KeyInterval.ORDER.compare(key, lastKey(other)) <= 0)
             .forEach(differing::add);
         notes.add(
-            "The target's members %x and %x (%s) have different data. Replace the damaged one."
-                .formatted(reference, ids.get(endpoint), endpoint));
+            String.format(
+                Locale.ROOT,
+                "The target's members %x and %x (%s) have different data. Replace the damaged one.",
+                reference,
+                ids.get(endpoint),
+                endpoint));
       }
     }
     return differing;
@@ -92,7 +97,7 @@ final class MirrorMemberCheck implements AutoCloseable {
         // After a linearizable read has begun, a healthy member has every revision of its peers.
         if (e.getMessage().contains("future revision")) {
           throw new RsmException(
-              "The target's member %s lacks revision %d, which another member has. Replace the damaged one."
+              "The target's member %s lacks revision %s, which another member has. Replace the damaged one."
                   .formatted(endpoint, request.getRevision()),
               false,
               e);
@@ -117,7 +122,7 @@ final class MirrorMemberCheck implements AutoCloseable {
             - (config.endpoints().size() - members.size());
     if (unlisted > 0) {
       notes.add(
-          "Not checked: %d of the target's members, because the endpoints do not name them."
+          "Not checked: %s of the target's members, because the endpoints do not name them."
               .formatted(unlisted));
     }
     return List.copyOf(notes);

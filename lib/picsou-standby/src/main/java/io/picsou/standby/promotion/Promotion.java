@@ -503,7 +503,7 @@ public final class Promotion {
       return true;
     }
     out.accept(
-        "warning: The standby was not compacted. Before clients connect, run `etcdctl compact %d` as root, so that they list the keys again."
+        "warning: The standby was not compacted. Before clients connect, run `etcdctl compact %s` as root, so that they list the keys again."
             .formatted(revision));
     return false;
   }

@@ -273,7 +273,7 @@ final class PromotionPlan {
     if (!limits.hasEnoughOps()) {
       objections.add(
           Objection.of(
-              "Its --max-txn-ops is too low. Restart its members with at least %d."
+              "Its --max-txn-ops is too low. Restart its members with at least %s."
                   .formatted(RequestLimits.MIN_OPS)));
     }
     checkLargestKey(objections);

@@ -87,7 +87,7 @@ class ComparisonsIT {
   private void moveCheckpoint() {
     atB.put(
         "picsou/mirror/in/",
-        "v1 revision=%d:0000000000000000 copied=all cluster=1 prefix=in/ lease=1 from=a:2379"
+        "v1 revision=%s:0000000000000000 copied=all cluster=1 prefix=in/ lease=1 from=a:2379"
             .formatted(atA.revision()));
   }
 

@@ -191,7 +191,7 @@ class PartialEntriesIT {
     int partialStates = 0;
     int active = 0;
     for (int step = 0; !client.get(CHECKPOINT).getValue().equals(bytes("" + log.size())); step++) {
-      String when = "seed %d, step %d".formatted(seed, step);
+      String when = "seed %s, step %s".formatted(seed, step);
       assertThat(step).as(when).isLessThan(20_000);
       switch (random.nextInt(40)) {
         case 0 -> sinks.set(active, new SteppingSink(config, LOG)).close();

@@ -9,6 +9,7 @@ import io.picsou.etcd.client.EtcdCluster;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import org.awaitility.Awaitility;
 import org.junit.jupiter.api.Tag;
@@ -36,14 +37,15 @@ class MirrorSpeedIT {
     }
 
     String text(String name) {
-      return "%s: %d keys in %.1f s, then %d changes with a delay of %.1f ms (99 %%: %.1f ms)"
-          .formatted(
-              name,
-              KEYS,
-              copy.toMillis() / 1e3,
-              delays.size(),
-              delayMillis(0.5),
-              delayMillis(0.99));
+      return String.format(
+          Locale.ROOT,
+          "%s: %d keys in %.1f s, then %d changes with a delay of %.1f ms (99 %%: %.1f ms)",
+          name,
+          KEYS,
+          copy.toMillis() / 1e3,
+          delays.size(),
+          delayMillis(0.5),
+          delayMillis(0.99));
     }
   }
 

@@ -15,6 +15,7 @@ import io.picsou.standby.planner.Request.Trigger;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -69,7 +70,7 @@ class PlannerModelTest {
   @ValueSource(booleans = {false, true})
   void noSequenceOfEventsViolatesAnInvariant(boolean connectors) {
     explore(connectors, ModelPair.OldRule.NONE);
-    System.out.printf("%,d states within %d events%n", seen.size(), DEPTH);
+    System.out.printf(Locale.ROOT, "%,d states within %d events%n", seen.size(), DEPTH);
     assertThat(seen).hasSizeGreaterThan(1_000);
   }
 
@@ -256,7 +257,7 @@ class PlannerModelTest {
 
   private void command(Node node, int from, Request request, String prefix, boolean managed) {
     String event =
-        "%s from side %d, prefix '%s', managed %s".formatted(request, from, prefix, managed);
+        "%s from side %s, prefix '%s', managed %s".formatted(request, from, prefix, managed);
     for (int racingClient = -1; racingClient < 2; racingClient++) {
       int writer = racingClient;
       boolean[] raced = {false};

@@ -189,7 +189,7 @@ class RandomWalkModelTest {
     private void disturb(WalkCluster cluster) {
       int choice = random.nextInt(10);
       if (choice < 4) {
-        events.add("backup %d of %s".formatted(backups.size(), cluster.address));
+        events.add("backup %s of %s".formatted(backups.size(), cluster.address));
         backups.add(cluster.copy());
       } else if (choice == 4) {
         events.add(cluster.address + " is lost");
@@ -246,7 +246,7 @@ class RandomWalkModelTest {
               && !source.equals(target)) {
             int limit = 1 + random.nextInt(WalkWorld.KEYS.size());
             events.add(
-                "the mirror of '%s' from %s to %s copies up to %d keys"
+                "the mirror of '%s' from %s to %s copies up to %s keys"
                     .formatted(prefix, address, target.address, limit));
             new WalkMirror(world, source, target, prefix).copy(limit);
           }
@@ -414,7 +414,7 @@ class RandomWalkModelTest {
 
     @Override
     public String toString() {
-      return "seed %d%n%s%n%s%n"
+      return "seed %s%n%s%n%s%n"
           .formatted(
               seed,
               String.join("\n", events),

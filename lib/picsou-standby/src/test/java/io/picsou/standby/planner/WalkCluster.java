@@ -285,12 +285,12 @@ final class WalkCluster {
   public String toString() {
     StringBuilder text =
         new StringBuilder(
-            "%s (%s, %s) at %d:".formatted(address, clusterId, accessAsSource, now().number()));
+            "%s (%s, %s) at %s:".formatted(address, clusterId, accessAsSource, now().number()));
     now()
         .keys()
         .forEach((key, value) ->
             text.append(
-                " %s %s @%d/%d,".formatted(key, value.write(), value.created(), value.revision())));
+                " %s %s @%s/%s,".formatted(key, value.write(), value.created(), value.revision())));
     records.forEach(
         (prefix, stored) -> text.append("%n  '%s': %s".formatted(prefix, stored.record())));
     checkpoints.forEach(

@@ -18,6 +18,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
 
@@ -60,7 +61,7 @@ record BumpedRange(EtcdClient client, String endpoints, String prefix) {
   }
 
   String leased(int number) {
-    return prefix + "%02d/%05d".formatted(number % 50, number);
+    return prefix + String.format(Locale.ROOT, "%02d/%05d", number % 50, number);
   }
 
   /** Returns a key that lies between the leased ones. */
@@ -81,7 +82,7 @@ record BumpedRange(EtcdClient client, String endpoints, String prefix) {
       puts.add(
           putOp(
               records + "key/" + leased(i),
-              "v1 lease=%d created=%d".formatted(1 + i % LEASES, 100_000 - i)));
+              "v1 lease=%s created=%s".formatted(1 + i % LEASES, 100_000 - i)));
     }
     puts.add(putOp(records + "source/revision", "v1 1"));
     puts.add(putOp(records + "ttl/0000000000000001", "v1 1:3600,2:3601,3:3602"));

@@ -47,7 +47,7 @@ final class ControlPlane implements AutoCloseable {
         {"apiVersion": "v1", "kind": "Config", "current-context": "c",
          "contexts": [{"name": "c", "context": {"cluster": "c", "user": "u"}}],
          "clusters": [{"name": "c", "cluster":
-           {"server": "https://127.0.0.1:%d", "certificate-authority": "%s"}}],
+           {"server": "https://127.0.0.1:%s", "certificate-authority": "%s"}}],
          "users": [{"name": "u", "user": {"token": "%s"}}]}
         """
             .formatted(port, file("cert"), token));

@@ -14,6 +14,7 @@ import io.picsou.standby.promotion.Pair.By;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
@@ -103,8 +104,13 @@ class LeaseSpeedIT {
       Pair.prepareClients(withoutGap, pair.output::add);
 
       System.out.printf(
+          Locale.ROOT,
           "RESULT %s: %d keys and %d leases promoted in %.1f s; %s%n",
-          by, KEYS, LEASES, secondsSince(begin), readiness.get(readiness.size() - 1));
+          by,
+          KEYS,
+          LEASES,
+          secondsSince(begin),
+          readiness.get(readiness.size() - 1));
       assertThat(pair.target.count("hosts/")).isEqualTo(LEASES);
       assertThat(pair.target.grantedTtl(pair.target.get("hosts/0").getLease())).isEqualTo(TTL);
       assertThat(pair.output)
@@ -139,8 +145,14 @@ class LeaseSpeedIT {
         double backlog = catchUp(pair);
 
         System.out.printf(
+            Locale.ROOT,
             "RESULT %s, %d keys per lease: copy %.1f s, live %.1f s, backlog %.1f s for %d keys each%n",
-            by, keysPerLease, copy, live, backlog, LEASES);
+            by,
+            keysPerLease,
+            copy,
+            live,
+            backlog,
+            LEASES);
         assertThat(pair.target.count(pair.records() + "key/"))
             .isEqualTo(keysPerLease == 0 ? 0 : 3L * LEASES);
       }

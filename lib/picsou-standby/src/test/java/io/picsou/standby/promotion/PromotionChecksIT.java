@@ -28,6 +28,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -107,9 +108,9 @@ class PromotionChecksIT {
   private void addLeased(String prefix, int count, int valueBytes, int ttl) {
     String records = standby(prefix, Map.of()).leaseKeys().prefix().toStringUtf8();
     String lease = Integer.toHexString(ttl);
-    client.put(records + "ttl/%016x".formatted(ttl), "v1 " + lease + ":" + ttl);
+    client.put(records + String.format(Locale.ROOT, "ttl/%016x", ttl), "v1 " + lease + ":" + ttl);
     for (int i = 0; i < count; i++) {
-      String key = prefix + "locks/%d/%05d".formatted(ttl, i);
+      String key = prefix + String.format(Locale.ROOT, "locks/%d/%05d", ttl, i);
       client.txn(
           List.of(
               EtcdClient.putOp(key, "v".repeat(valueBytes)),

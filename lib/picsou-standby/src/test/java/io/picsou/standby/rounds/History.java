@@ -6,6 +6,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.picsou.etcd.client.EtcdClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -66,8 +67,12 @@ final class History {
   private static String text(String key, ByteString value) {
     return value.size() <= LONG || key.startsWith(Range.RESERVED_PREFIX)
         ? value.toStringUtf8()
-        : "%s… (%d bytes, %08x)"
-            .formatted(value.substring(0, 12).toStringUtf8(), value.size(), value.hashCode());
+        : String.format(
+            Locale.ROOT,
+            "%s… (%s bytes, %08x)",
+            value.substring(0, 12).toStringUtf8(),
+            value.size(),
+            value.hashCode());
   }
 
   /** Records that the cluster was restored from a backup. */

@@ -143,7 +143,7 @@ abstract class Round implements AutoCloseable {
       seen = now;
       if (quiet > MAX_IDLE_POLLS || polls > MAX_POLLS) {
         throw new AssertionError(
-            "timed out after %d polls, the last %d without a new revision, waiting until: %s. %s"
+            "timed out after %s polls, the last %s without a new revision, waiting until: %s. %s"
                 .formatted(polls, quiet, what, difference()));
       }
       waitMillis(TICK_MILLIS);

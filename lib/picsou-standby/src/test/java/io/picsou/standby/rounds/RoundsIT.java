@@ -86,7 +86,7 @@ class RoundsIT {
       failure = new AssertionError("%s%n%s".formatted(round, e.getMessage()), e);
     }
     Duration took = Duration.ofNanos(System.nanoTime() - begin);
-    System.out.printf("%d s, ", took.toSeconds());
+    System.out.printf("%s s, ", took.toSeconds());
     System.out.println(failure == null ? round + ": right" : "WRONG: " + failure.getMessage());
     Etcdctl.delete(files);
     if (failure != null) {

@@ -195,7 +195,7 @@ final class TargetCheck {
       Map<String, String> checkpoints = new TreeMap<>(revision.changes());
       checkpoints.keySet().removeIf(key -> !key.startsWith(Range.RESERVED_PREFIX));
       throw new AssertionError(
-          "revision %d of the target, with the checkpoints %s, "
+          "revision %s of the target, with the checkpoints %s, "
                   .formatted(revision.number(), checkpoints)
               + what.formatted(more));
     }

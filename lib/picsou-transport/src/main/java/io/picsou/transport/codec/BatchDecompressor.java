@@ -60,7 +60,7 @@ public final class BatchDecompressor implements AutoCloseable {
     int bytes = compressed.getExpandedBytes();
     if (bytes < 0 || bytes > maxBytes) {
       throw new InvalidProtocolBufferException(
-          "it expands to %s bytes, but %s is %d"
+          "it expands to %s bytes, but %s is %s"
               .formatted(Integer.toUnsignedString(bytes), LinkKeys.MAX_MESSAGE, maxBytes));
     }
     if (compressed.getZstdRestart()) {

@@ -54,7 +54,7 @@ public final class BandwidthLimiter {
               .subtract(BigInteger.ONE)
               .divide(stake);
       throw new IllegalArgumentException(
-          "the bandwidth limit leaves sender %d only %d bytes per second, but it needs %d; set it to at least %d"
+          "the bandwidth limit leaves sender %s only %s bytes per second, but it needs %s; set it to at least %s"
               .formatted(replica, share, MIN_SHARE, lowest));
     }
     return share;

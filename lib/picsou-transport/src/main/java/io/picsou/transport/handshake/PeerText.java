@@ -1,5 +1,7 @@
 package io.picsou.transport.handshake;
 
+import java.util.Locale;
+
 /**
  * Sanitizes text from a peer for the log, by truncating it and escaping line breaks and control
  * characters.
@@ -26,7 +28,7 @@ public final class PeerText {
             Character.SURROGATE,
             Character.LINE_SEPARATOR,
             Character.PARAGRAPH_SEPARATOR ->
-            safe.append("\\u%04x".formatted(character));
+            safe.append(String.format(Locale.ROOT, "\\u%04x", character));
         default -> safe.appendCodePoint(character);
       }
     }

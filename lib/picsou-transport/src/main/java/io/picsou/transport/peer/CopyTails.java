@@ -46,7 +46,7 @@ public final class CopyTails {
     } else if (refusal == null) {
       int receiver = IntStream.range(0, receivers.size()).filter(differs).findFirst().orElseThrow();
       refusal =
-          ("Entry %d of this sender's log differs from the copy of receiver %d of link %s, so the sender"
+          ("Entry %s of this sender's log differs from the copy of receiver %s of link %s, so the sender"
                   + " has stopped before it. Either file was replaced or restored from a backup. See"
                   + " docs/troubleshooting.md#another-log")
               .formatted(tails.get(receiver).firstDifference(entries), receiver, link.id());

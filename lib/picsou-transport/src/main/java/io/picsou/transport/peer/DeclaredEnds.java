@@ -77,12 +77,12 @@ public final class DeclaredEnds {
     });
     if (isQuorum(end -> !hasGaps && end.last() > durable)) {
       incomplete =
-          "the senders' log continues after entry %d, at which the copy ends".formatted(durable);
+          "the senders' log continues after entry %s, at which the copy ends".formatted(durable);
     } else if (isQuorum(end -> isCopied(end, durable, copy))) {
       incomplete = null;
     } else if (isQuorum(end -> true)) {
       incomplete =
-          "the copy, which ends at entry %d, differs from the senders' logs".formatted(durable);
+          "the copy, which ends at entry %s, differs from the senders' logs".formatted(durable);
     } else {
       incomplete = UNDECLARED;
     }

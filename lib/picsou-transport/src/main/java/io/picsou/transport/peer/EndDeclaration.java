@@ -86,7 +86,7 @@ public final class EndDeclaration {
       return "has not confirmed the end of the log";
     }
     return answer.getDurable() < answer.getLast()
-        ? "has the entries up to %d of %d".formatted(answer.getDurable(), answer.getLast())
+        ? "has the entries up to %s of %s".formatted(answer.getDurable(), answer.getLast())
         : "has a copy that differs from this log, or continues after its last entry, "
             + answer.getLast();
   }

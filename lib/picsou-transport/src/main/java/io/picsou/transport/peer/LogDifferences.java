@@ -82,7 +82,7 @@ public final class LogDifferences {
                       + " may be wrong, and any of these logs may be the right one")
                   .formatted(
                       names(IntStream.range(0, senders.size()).filter(differs).boxed().toList()));
-      return "The log of %s of link %s differs from the other senders' logs near entry %d (%s). %s. %s"
+      return "The log of %s of link %s differs from the other senders' logs near entry %s (%s). %s. %s"
           .formatted(
               evidence.peer(),
               link.id(),
@@ -91,7 +91,7 @@ public final class LogDifferences {
               consequence,
               REPAIR);
     }
-    return ("The senders' logs of link %s differ: %s has sent another entry %d than the one that"
+    return ("The senders' logs of link %s differ: %s has sent another entry %s than the one that"
             + " arrived first (%s). The link does not vote, so the copies may be wrong. %s")
         .formatted(link.id(), evidence.peer(), evidence.sequence(), evidence.rule(), REPAIR);
   }
@@ -169,7 +169,7 @@ public final class LogDifferences {
     String names = names(dispute.senders());
     if (dispute.isReplacement()) {
       return ("Link %s has stopped, because %s now have another log than the one that was delivered. It"
-              + " differs near entry %d, as it does if it was restored from a backup. See"
+              + " differs near entry %s, as it does if it was restored from a backup. See"
               + " docs/troubleshooting.md#another-log")
           .formatted(link.id(), names, dispute.sequence());
     }
@@ -180,11 +180,11 @@ public final class LogDifferences {
               link.id(), names, LogFingerprint.describeDifference(dispute.sequence()), REPAIR);
     }
     if (dispute.outvoted().isEmpty()) {
-      return ("Link %s has stopped at entry %d, because the logs of %s differ there, and too few senders"
+      return ("Link %s has stopped at entry %s, because the logs of %s differ there, and too few senders"
               + " agree to outvote the others. Start any sender that is down. %s")
           .formatted(link.id(), dispute.sequence(), names, REPAIR);
     }
-    return ("Link %s has stopped at entry %d, because too few senders agree on it without %s, whose"
+    return ("Link %s has stopped at entry %s, because too few senders agree on it without %s, whose"
             + " log has differed before. The majority may be wrong, so do not restart the receivers"
             + " before that log is repaired. Start any sender that is down. %s")
         .formatted(link.id(), dispute.sequence(), names(dispute.outvoted()), REPAIR);

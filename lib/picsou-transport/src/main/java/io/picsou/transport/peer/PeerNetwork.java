@@ -482,7 +482,7 @@ public final class PeerNetwork {
       return null;
     }
     boolean searches = receiving.replicas().stream().anyMatch(each -> each.address().isEmpty());
-    return "the sender reaches too few receivers: %d of %d. Start the others, or check %s. %s"
+    return "the sender reaches too few receivers: %s of %s. Start the others, or check %s. %s"
         .formatted(
             connected.size(),
             receiving.size(),

@@ -169,7 +169,7 @@ public final class DroppedRecordDetector {
     }
     boolean isNew = problem == null;
     problem =
-        "The worker has dropped the records of %s from offset %d to %d before they reached the task. %s"
+        "The worker has dropped the records of %s from offset %s to %s before they reached the task. %s"
             .formatted(partition, expected, position - 1, advice());
     // A transform may filter a stray record, but a suitable converter rejects none.
     boolean rejectsAll = expected == 0 && !transforms;

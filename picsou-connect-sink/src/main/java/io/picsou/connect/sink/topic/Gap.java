@@ -35,9 +35,9 @@ public record Gap(TopicPartition partition, Kind kind, long first, long end, lon
 
   /** Names the missing entries and the remedy. */
   public String describe() {
-    String record = "Record %s@%d is entry %d".formatted(partition, offset, end);
+    String record = "Record %s@%s is entry %s".formatted(partition, offset, end);
     if (kind == Kind.HOLE) {
-      return ("%s, but entry %d belongs there: entries are missing in the topic. %s The topic must not be compacted,"
+      return ("%s, but entry %s belongs there: entries are missing in the topic. %s The topic must not be compacted,"
               + " and the settings transforms and errors.tolerance must not drop its records.")
           .formatted(record, first, REMEDY);
     }
@@ -46,7 +46,7 @@ public record Gap(TopicPartition partition, Kind kind, long first, long end, lon
             ? "The source's log was trimmed, so a target that lacks them must be filled with a copy of the log's directory, as"
                 + " docs/troubleshooting.md#fill-a-copy describes."
             : REMEDY + " You can also restore a newer state of the target.";
-    return "%s, but the target needs entry %d next: entries %2$d to %d are no longer in topic %s. %s"
+    return "%s, but the target needs entry %s next: entries %2$s to %s are no longer in topic %s. %s"
         .formatted(record, first, end - 1, partition.topic(), remedy);
   }
 }

@@ -118,7 +118,7 @@ public final class RecordDecoder {
 
   /** Identifies a record in a message by its topic, partition and offset. */
   public static String describe(SinkRecord record) {
-    return "Record %s-%d@%d"
+    return "Record %s-%s@%s"
         .formatted(record.topic(), record.kafkaPartition(), record.kafkaOffset());
   }
 

@@ -127,7 +127,7 @@ public final class TopicLog {
       return Long.parseLong(value);
     }
     throw new InvalidRecordException(
-        "%s has %s=%s, which is no entry before %d. Check the setting header.converter."
+        "%s has %s=%s, which is no entry before %s. Check the setting header.converter."
             .formatted(RecordDecoder.describe(record), EntryHeaders.GAP, value, entries.first()));
   }
 

@@ -288,7 +288,7 @@ final class BlockFetcher {
   /** Waits for a node that lacks rounds which were read. It may be synchronizing them again. */
   private void awaitKnownRounds() {
     String behind =
-        ("Algorand node %s has not reached round %d, which was read before. The source waits for"
+        ("Algorand node %s has not reached round %s, which was read before. The source waits for"
                 + " it. If the network was recreated, start a new log with another rsm.id")
             .formatted(node, chain.next() - 1);
     if (!behind.equals(outage)) {

@@ -112,7 +112,7 @@ final class ChainVerifier {
     boolean tooNew = timestamp > 0 && block.header().timestamp() > timestamp;
     if (tooNew || (hash != null && !Arrays.equals(hash, block.hash()))) {
       throw RsmException.fatal(
-          "Round %d of Algorand node %s is not part of the chain that was read up to round %d."
+          "Round %s of Algorand node %s is not part of the chain that was read up to round %s."
                   .formatted(round, node, last)
               + REMEDY);
     }
@@ -136,7 +136,7 @@ final class ChainVerifier {
     byte[] previous = known.get(last);
     if (previous != null && !Arrays.equals(previous, block.header().previous())) {
       throw RsmException.fatal(
-          "Round %d of Algorand node %s does not follow round %d as it was read before."
+          "Round %s of Algorand node %s does not follow round %s as it was read before."
                   .formatted(next(), node, last)
               + REMEDY);
     }
@@ -159,7 +159,7 @@ final class ChainVerifier {
       return "is not the block that its certificate is for";
     }
     if (!certificate.isEmpty() && certificate.step() != CERT_STEP) {
-      return "has votes of step %d, which commit nothing, as its certificate"
+      return "has votes of step %s, which commit nothing, as its certificate"
           .formatted(certificate.step());
     }
     if (!block.matchesCommitment()) {
@@ -180,7 +180,7 @@ final class ChainVerifier {
 
   private RsmException invalidBlock(String how) {
     return RsmException.fatal(
-        ("Algorand node %s returned a wrong block for round %d: it %s. Repair that node, or"
+        ("Algorand node %s returned a wrong block for round %s: it %s. Repair that node, or"
                 + " set algorand.endpoint to another one.")
             .formatted(node, next(), how));
   }

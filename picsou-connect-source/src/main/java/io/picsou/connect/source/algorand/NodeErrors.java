@@ -51,7 +51,7 @@ record NodeErrors(String node) {
   void throwIfOutdated(Response status, long newest) {
     if ("true".equals(status.field("stopped-at-unsupported-round"))) {
       throw RsmException.fatal(
-          ("Algorand node %s has stopped at round %d, because the next one has a newer protocol."
+          ("Algorand node %s has stopped at round %s, because the next one has a newer protocol."
                   + " Install a newer release of the node.")
               .formatted(node, newest));
     }
@@ -59,7 +59,7 @@ record NodeErrors(String node) {
 
   RsmException pruned(long wanted, long newest) {
     return RsmException.fatal(
-        ("Algorand node %s is at round %d and has deleted round %d, which comes next. Set %s"
+        ("Algorand node %s is at round %s and has deleted round %s, which comes next. Set %s"
                 + " to a node that still has it: one with Archival=true, or with a larger"
                 + " MaxBlockHistoryLookback. Nodes keep about 1,300 rounds by default.")
             .formatted(node, newest, wanted, AlgorandConfig.ENDPOINT));
@@ -67,14 +67,14 @@ record NodeErrors(String node) {
 
   RsmException malformed(long round, IOException why) {
     return RsmException.fatal(
-        ("Algorand node %s returned something other than a block for round %d: %s. Check that"
+        ("Algorand node %s returned something other than a block for round %s: %s. Check that"
                 + " %s names an algod.")
             .formatted(node, round, why.getMessage(), AlgorandConfig.ENDPOINT));
   }
 
   RsmException unreachable(Duration since, String why) {
     return new RsmException(
-        ("Algorand node %s has not answered for %d ms, last error: %s. Check %s and that the"
+        ("Algorand node %s has not answered for %s ms, last error: %s. Check %s and that the"
                 + " node is running.")
             .formatted(node, since.toMillis(), why, AlgorandConfig.ENDPOINT),
         true,

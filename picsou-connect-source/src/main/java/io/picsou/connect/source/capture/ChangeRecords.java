@@ -133,7 +133,7 @@ public final class ChangeRecords {
   private static DataException stoppedAt(Change change, String problem) {
     return new DataException(
         ("%s. To skip the key instead, add it to %s as it is printed here. The"
-                + " connector has stopped before this change, at revision %d.")
+                + " connector has stopped before this change, at revision %s.")
             .formatted(problem, CaptureConfig.EXCLUDE_KEYS, change.revision()));
   }
 

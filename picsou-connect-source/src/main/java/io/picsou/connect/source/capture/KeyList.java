@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.Collection;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Locale;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
@@ -28,7 +29,7 @@ final class KeyList {
   static String encode(ByteString key) {
     return SPECIAL
         .matcher(KeyText.of(key))
-        .replaceAll(match -> "%%%02X".formatted((int) match.group().charAt(0)));
+        .replaceAll(match -> String.format(Locale.ROOT, "%%%02X", (int) match.group().charAt(0)));
   }
 
   /** Encodes a key for a message. */

@@ -105,7 +105,7 @@ final class RecordLimit {
   }
 
   private String describe(Change change, SourceRecord record, long bytes, String problem) {
-    return "The record of the etcd key %s has at least %d bytes, %s %s and max.message.bytes of topic %s"
+    return "The record of the etcd key %s has at least %s bytes, %s %s and max.message.bytes of topic %s"
         .formatted(KeyList.show(change.key()), bytes, problem, setting, record.topic());
   }
 

@@ -113,7 +113,7 @@ public final class MessageLimit {
     long bytes = bytes(record.key(), record.value());
     if (bytes > limit) {
       throw new ConnectException(
-          ("Entry %d needs a message of more than %d bytes, but %s is %d. Raise it, and"
+          ("Entry %s needs a message of more than %s bytes, but %s is %s. Raise it, and"
                   + " max.message.bytes of topic %s if that is lower. %s")
               .formatted(record.sequence(), bytes, SETTING, limit, record.topic(), BOTH_SIDES));
     }

@@ -90,7 +90,7 @@ public final class ProducerWatchdog implements AutoCloseable {
       boolean inspection,
       Supplier<State> probe) {
     this.where =
-        "partition %d of topic %s".formatted(partition, settings.get(RecordSettings.TOPIC));
+        "partition %s of topic %s".formatted(partition, settings.get(RecordSettings.TOPIC));
     this.metrics = new StallMetrics(settings, partition, SourceTaskContext.class, context);
     this.probe = probe;
     this.hasTransformations = RecordSettings.hasTransformations(settings);
@@ -228,7 +228,7 @@ public final class ProducerWatchdog implements AutoCloseable {
     }
     metrics.update(reason, waited);
     if (failure == null && nowNanos - causeNanos >= CONFIRMATION.toNanos() && isFatal(current)) {
-      String message = "For %d s, %s Then restart the task.".formatted(waited.toSeconds(), reason);
+      String message = "For %s s, %s Then restart the task.".formatted(waited.toSeconds(), reason);
       failure =
           current == Cause.MISSING_PARTITION
               ? FailureCode.MISSING_PARTITION.addTo(message)

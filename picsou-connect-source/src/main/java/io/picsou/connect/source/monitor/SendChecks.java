@@ -51,7 +51,7 @@ public final class SendChecks {
         if (!keepsValues || (!keepsKeys && record.key() != null)) {
           String setting = keepsValues ? ConverterSettings.KEY : ConverterSettings.VALUE;
           throw new ConnectException(
-              "Entry %d was not sent to topic %s, because its %s is not known to keep bytes. Set %s=%s"
+              "Entry %s was not sent to topic %s, because its %s is not known to keep bytes. Set %s=%s"
                   .formatted(
                       sequence, record.topic(), setting, setting, ConverterSettings.BYTE_ARRAY));
         }
@@ -72,7 +72,7 @@ public final class SendChecks {
   public void acknowledged(SourceRecord record, RecordMetadata stored) {
     if (isSkipped(stored) && failure == null) {
       failure =
-          ("Entry %d is missing from topic %s, because errors.tolerance=all has skipped it. Remove that setting,"
+          ("Entry %s is missing from topic %s, because errors.tolerance=all has skipped it. Remove that setting,"
                   + " and move this connector's offset back before the entry.")
               .formatted(OffsetFormat.sequence(record.sourceOffset()), record.topic());
     }

@@ -195,7 +195,7 @@ final class MessageReader implements AutoCloseable {
 
   private void reportDamage(String what) {
     onDamage.accept(
-        "Log file %s of ResilientDB %s at byte %d".formatted(file.path(), what, position));
+        "Log file %s of ResilientDB %s at byte %s".formatted(file.path(), what, position));
     damaged = true;
   }
 

@@ -27,14 +27,14 @@ final class PeerLogs implements AutoCloseable {
   }
 
   static String remedy(Membership members) {
-    return ("Copy the log directories of at least %d other replicas to this host, each into a"
+    return ("Copy the log directories of at least %s other replicas to this host, each into a"
             + " directory of its own. List these in %s, and restart the task.")
         .formatted(members.faults() + 1, ResilientDbConfig.PEER_LOG_PATHS);
   }
 
   /** Says what to do about a gap that these logs do not close, and why they do not. */
   String remedy(long start, long end) {
-    return "%s The copies must contain batches %d to %d.%s"
+    return "%s The copies must contain batches %s to %s.%s"
         .formatted(remedy(members), start, end, String.join("", findings));
   }
 
@@ -77,7 +77,7 @@ final class PeerLogs implements AutoCloseable {
         finding =
             unread.isEmpty()
                 ? "lacks batch " + (history.start() + run.size())
-                : "has batch %d, but too few others agree".formatted(history.next());
+                : "has batch %s, but too few others agree".formatted(history.next());
       }
     } catch (IOException | RsmException e) {
       finding = "cannot be read (" + e + ")";

@@ -102,7 +102,7 @@ final class ReplicaLog implements BatchSource {
   private void throwIfConflict() {
     if (tally.conflict() > 0) {
       throw RsmException.fatal(
-          ("%s has two different batches with the number %d: the cluster was recreated, or it has"
+          ("%s has two different batches with the number %s: the cluster was recreated, or it has"
                   + " lost batches in a restart. Start a new log with another rsm.id, from log"
                   + " files that hold only the new history.")
               .formatted(this, tally.conflict()));

@@ -153,14 +153,14 @@ final class ReplicaQuery implements BatchSource {
   private List<CommittedBatch> parse(byte[] answer, long start) throws IOException {
     if (answer == null) {
       throw RsmException.fatal(
-          "%s answers with more than %d bytes for batch %d. Check that %s names a replica."
+          "%s answers with more than %s bytes for batch %s. Check that %s names a replica."
               .formatted(this, MAX_ANSWER, start, ResilientDbConfig.ENDPOINT));
     }
     List<CommittedBatch> run = RequestMessage.answer(answer);
     for (int i = 0; i < run.size(); i++) {
       if (run.get(i).sequence() != start + i) {
         throw RsmException.fatal(
-            ("%s returned a wrong batch %d: it has the number %d. If the replica runs release"
+            ("%s returned a wrong batch %s: it has the number %s. If the replica runs release"
                     + " 1.12 or later, set %s=log. Otherwise repair the replica.")
                 .formatted(this, start + i, run.get(i).sequence(), ResilientDbConfig.SOURCE));
       }

@@ -120,7 +120,7 @@ public final class ResilientDbConfig {
     listed.stream().filter(id -> id.matches("\\d{1,9}")).map(Long::valueOf).forEach(ids::add);
     if (listed.size() != size || ids.size() != size) {
       throw new ConfigException(
-          REPLICA_IDS, listed, "list %d different numbers, as %s says".formatted(size, REPLICAS));
+          REPLICA_IDS, listed, "list %s different numbers, as %s says".formatted(size, REPLICAS));
     }
     return new Membership(size, ids::contains);
   }
@@ -135,7 +135,7 @@ public final class ResilientDbConfig {
       throw new ConfigException(
           PEER_LOG_PATHS,
           paths,
-          "list the logs of at least %d other replicas, because %d may be Byzantine"
+          "list the logs of at least %s other replicas, because %s may be Byzantine"
               .formatted(members.faults() + 1, members.faults()));
     }
     Set<Path> seen = new HashSet<>(Set.of(resolved(logPath())));

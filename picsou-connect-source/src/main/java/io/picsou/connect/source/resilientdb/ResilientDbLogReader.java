@@ -150,7 +150,7 @@ final class ResilientDbLogReader implements CommittedLogReader {
 
   private RsmException otherHistory(long sequence) {
     return RsmException.fatal(
-        ("%s has a different batch %d than this log: the cluster was recreated, has lost its"
+        ("%s has a different batch %s than this log: the cluster was recreated, has lost its"
                 + " batches in a restart, or is another cluster. Read a replica of the old"
                 + " cluster, or start a new log with another rsm.id.")
             .formatted(source, sequence));
@@ -188,7 +188,7 @@ final class ResilientDbLogReader implements CommittedLogReader {
     }
     if (age >= stallNanos && closed.getCount() > 0) {
       throw RsmException.fatal(
-          "%s lacks batch %d, but has a later one. %s"
+          "%s lacks batch %s, but has a later one. %s"
               .formatted(
                   source,
                   missing,
@@ -220,7 +220,7 @@ final class ResilientDbLogReader implements CommittedLogReader {
     }
     if (ready.isEmpty()) {
       throw RsmException.fatal(
-          "%s returned a wrong batch %d: its content does not match its hash. Repair the replica."
+          "%s returned a wrong batch %s: its content does not match its hash. Repair the replica."
               .formatted(source, history.next()));
     }
     progressNanos = System.nanoTime();
@@ -235,11 +235,11 @@ final class ResilientDbLogReader implements CommittedLogReader {
     resumeNanos = now + pollNanos;
     if (missing < history.next()) {
       outage =
-          ("%s lacks batch %d, which was read before. The source waits for the replica to recover"
+          ("%s lacks batch %s, which was read before. The source waits for the replica to recover"
                   + " it. If the cluster was recreated, start a new log with another rsm.id")
               .formatted(source, missing);
     } else if (gap != 0 && now - gapNanos >= PEER_DELAY_NANOS) {
-      outage = "%s lacks batch %d, but has a later one".formatted(source, missing);
+      outage = "%s lacks batch %s, but has a later one".formatted(source, missing);
     } else {
       outage = null;
     }
@@ -270,7 +270,7 @@ final class ResilientDbLogReader implements CommittedLogReader {
     if (backoff.exhausted(now)) {
       backoff.succeeded();
       throw new RsmException(
-          ("%s could not be read for %d ms, last error: %s. Check the resilientdb.* settings"
+          ("%s could not be read for %s ms, last error: %s. Check the resilientdb.* settings"
                   + " and that the replica is running.")
               .formatted(source, backoff.limit().toMillis(), e),
           true,

@@ -210,7 +210,7 @@ public final class FakeAlgod implements AutoCloseable {
   }
 
   private synchronized String status() {
-    return "{\"catchpoint\":\"%s\",\"last-round\":%d,\"stopped-at-unsupported-round\":false}\n"
+    return "{\"catchpoint\":\"%s\",\"last-round\":%s,\"stopped-at-unsupported-round\":false}\n"
         .formatted(catchpoint, last);
   }
 

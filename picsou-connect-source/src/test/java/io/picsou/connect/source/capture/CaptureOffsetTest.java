@@ -9,6 +9,7 @@ import io.picsou.etcd.replication.capture.Position;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Random;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -24,7 +25,9 @@ class CaptureOffsetTest {
     boolean deleted = random.nextBoolean();
     ChangeChecksum last =
         new ChangeChecksum(
-            revision, deleted ? "deleted" : "%08x".formatted(random.nextInt()), key(random, 1));
+            revision,
+            deleted ? "deleted" : String.format(Locale.ROOT, "%08x", random.nextInt()),
+            key(random, 1));
     Position position =
         new Position(
             random.nextBoolean() ? null : Long.toHexString(random.nextLong()),

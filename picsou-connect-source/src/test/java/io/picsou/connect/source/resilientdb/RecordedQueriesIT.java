@@ -65,7 +65,7 @@ class RecordedQueriesIT {
       socket.setSoTimeout(20_000);
       socket.getOutputStream().write(request);
       assertThat(socket.getInputStream().readAllBytes())
-          .isEqualTo(file(scenario, "replica-%d-from-%d.answer".formatted(number, from)));
+          .isEqualTo(file(scenario, "replica-%s-from-%s.answer".formatted(number, from)));
     }
   }
 

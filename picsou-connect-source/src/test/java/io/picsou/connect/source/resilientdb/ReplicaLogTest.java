@@ -78,7 +78,7 @@ class ReplicaLogTest {
 
   /** Gives the file its final name, as at a checkpoint. */
   private void finishFile(int first, int last) throws IOException {
-    Files.move(open, directory.resolve("log_%d_%d_%d_%d.log".formatted(time++, first, last, last)));
+    Files.move(open, directory.resolve("log_%s_%s_%s_%s.log".formatted(time++, first, last, last)));
   }
 
   private void append(byte[] bytes) throws IOException {

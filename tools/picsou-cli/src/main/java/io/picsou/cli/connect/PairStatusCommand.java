@@ -350,7 +350,7 @@ final class PairStatusCommand implements Callable<Integer> {
     } else if (maxAgeSeconds > 0 && copy.ageSeconds() == null) {
       problems.add("The copy has no usable heartbeat. To accept that, add --max-age-seconds=0.");
     } else if (maxAgeSeconds > 0 && copy.ageSeconds() > maxAgeSeconds) {
-      problems.add("The copy is older than %d s.".formatted(maxAgeSeconds));
+      problems.add("The copy is older than %s s.".formatted(maxAgeSeconds));
     }
   }
 

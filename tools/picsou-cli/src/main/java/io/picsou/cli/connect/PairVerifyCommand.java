@@ -127,11 +127,11 @@ final class PairVerifyCommand implements Callable<Integer> {
       });
       check.notes().forEach(progress::say);
       out.printf(
-          "%d of %d keys differ between %s and revision %d of %s.%n",
+          "%s of %s keys differ between %s and revision %s of %s.%n",
           differing, check.keys(), link.to(), check.revision(), link.from());
     } catch (CancellationException e) {
       throw new RsmException(
-          "The comparison has made no progress for %d s. Check both etcd clusters, or raise --give-up."
+          "The comparison has made no progress for %s s. Check both etcd clusters, or raise --give-up."
               .formatted(timeoutSeconds),
           false,
           e);

@@ -115,11 +115,11 @@ public final class RescueCommand implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     out.printf(
-        "Loaded %d of %d entries. Conflicts: %d. Skipped: %d.%n",
+        "Loaded %s of %s entries. Conflicts: %s. Skipped: %s.%n",
         selected - conflicts, index.entries(), conflicts, index.entries() - selected);
     if (superseded > 0) {
       out.printf(
-          "%d of the skipped entries are superseded. If their cluster was restored from a backup,"
+          "%s of the skipped entries are superseded. If their cluster was restored from a backup,"
               + " they may be new writes. Review them, and load them with --all.%n",
           superseded);
     }

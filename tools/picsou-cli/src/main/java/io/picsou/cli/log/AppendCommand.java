@@ -126,12 +126,12 @@ final class AppendCommand implements Callable<Integer> {
     PrintWriter err = spec.commandLine().getErr();
     if (lines.withCr() > 0) {
       err.println(
-          "%d lines end in CR LF, and their entries hold the CR; --crlf leaves it out"
+          "%s lines end in CR LF, and their entries hold the CR; --crlf leaves it out"
               .formatted(lines.withCr()));
     }
     if (lines.tooLong()) {
       err.println(
-          "line %d has more than %d bytes, for which an entry has no room; the lines before it are appended"
+          "line %s has more than %s bytes, for which an entry has no room; the lines before it are appended"
               .formatted(lines.count() + 1, maxLineBytes));
       return ExitCode.SOFTWARE;
     }

@@ -84,7 +84,7 @@ final class CatCommand implements Callable<Integer> {
       return EntryText.json(DecodedEntry.of(entry));
     } catch (IllegalArgumentException e) {
       throw new RsmException(
-          "%s: entry %d is not an etcd entry (%s). Print the log without --etcd."
+          "%s: entry %s is not an etcd entry (%s). Print the log without --etcd."
               .formatted(file, entry.sequence(), e.getMessage()),
           false,
           e);

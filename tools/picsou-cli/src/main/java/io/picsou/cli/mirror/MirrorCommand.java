@@ -172,7 +172,7 @@ public final class MirrorCommand implements Callable<Integer> {
         spec.commandLine().getErr().println("warning: " + objection);
       }
       out.printf(
-          "%d of %d keys differ at revision %d of the source%n",
+          "%s of %s keys differ at revision %s of the source%n",
           different.get(), comparison.keys(), comparison.revision());
       out.flush();
       return different.get() == 0 ? ExitCode.OK : ExitCode.SOFTWARE;

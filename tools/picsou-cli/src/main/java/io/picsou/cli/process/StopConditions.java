@@ -5,6 +5,7 @@ import io.picsou.runner.Pipeline;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -162,9 +163,12 @@ public final class StopConditions {
     if (!stuck) {
       return null;
     }
-    return ("nothing has moved for %.0f s, but work is left: %s. Nothing is lost: fix the cause, then"
-            + " restart to resume")
-        .formatted(giveUpSeconds, stuckReason);
+    return String.format(
+        Locale.ROOT,
+        "nothing has moved for %.0f s, but work is left: %s. Nothing is lost: fix the cause, then"
+            + " restart to resume",
+        giveUpSeconds,
+        stuckReason);
   }
 
   private static String describeUnfinished(Pipeline pipeline) {

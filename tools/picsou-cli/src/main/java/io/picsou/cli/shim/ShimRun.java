@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.LinkedHashMap;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -88,8 +89,12 @@ final class ShimRun {
       out.println(JsonMapper.builder().build().writeValueAsString(results));
     } else {
       out.printf(
+          Locale.ROOT,
           "%d entries, from the first to the last %.1f s: %.0f entries/s, %.1f MB/s%n",
-          view.entries().get(), summary.seconds(), rate, megabytesPerSecond);
+          view.entries().get(),
+          summary.seconds(),
+          rate,
+          megabytesPerSecond);
       out.println(view.counters().get());
       spec.commandLine().getErr().println(summary.line());
     }

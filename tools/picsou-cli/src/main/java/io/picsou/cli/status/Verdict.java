@@ -92,7 +92,7 @@ record Verdict(List<String> problems, List<String> unknown) {
     // Tasks are meant to keep running while the connector's own instance is unassigned or failed.
     boolean isHalted = connector.state().equals("STOPPED") || connector.state().equals("PAUSED");
     for (Task task : connector.tasks()) {
-      String location = "task %d at %s".formatted(task.id(), task.worker());
+      String location = "task %s at %s".formatted(task.id(), task.worker());
       if (task.error() != null) {
         problems.add("%s has failed: %s (%s)".formatted(name, task.error(), location));
       } else if (task.runs() ? isHalted : !task.state().equals(connector.state())) {
@@ -158,7 +158,7 @@ record Verdict(List<String> problems, List<String> unknown) {
     long connected = peers.stream().filter(peer -> peer.number("Connected") > 0).count();
     if (!peers.isEmpty() && 2 * connected <= peers.size()) {
       problems.add(
-          "%s is connected to %d of %d %ss."
+          "%s is connected to %s of %s %ss."
               .formatted(name(bean), connected, peers.size(), others));
     }
   }

@@ -172,7 +172,7 @@ final class GridCommand implements Callable<Integer> {
       Duration total = run.total(missing);
       out()
           .printf(
-              "%d points, %d of them there already; the others take about %s%n",
+              "%s points, %s of them there already; the others take about %s%n",
               points.size(), points.size() - missing.size(), GridText.duration(total));
       out().flush();
       return measure(run, missing, watch, total);
@@ -188,7 +188,7 @@ final class GridCommand implements Callable<Integer> {
     } catch (InterruptedException e) {
       out()
           .printf(
-              "interrupted after %d of %d points; run it again to resume%n",
+              "interrupted after %s of %s points; run it again to resume%n",
               watch.finished(), missing.size());
       out().flush();
       return ExitCode.SOFTWARE;

@@ -38,7 +38,7 @@ final class GridText {
     List<Point> all = GridRun.points(graphs, kind).stream().filter(wanted).toList();
     Duration total = all.stream().map(time).reduce(Duration.ZERO, Duration::plus);
     out.printf(
-        "%d points that can have results, each once; at most %s%n", all.size(), duration(total));
+        "%s points that can have results, each once; at most %s%n", all.size(), duration(total));
     out.flush();
   }
 
@@ -67,10 +67,10 @@ final class GridText {
 
   static String duration(Duration time) {
     if (time.toHours() > 0) {
-      return "%d h %02d min".formatted(time.toHours(), time.toMinutesPart());
+      return String.format(Locale.ROOT, "%d h %02d min", time.toHours(), time.toMinutesPart());
     }
     return time.toMinutes() > 0
-        ? "%d min %02d s".formatted(time.toMinutes(), time.toSecondsPart())
-        : "%d s".formatted(time.toSeconds());
+        ? String.format(Locale.ROOT, "%d min %02d s", time.toMinutes(), time.toSecondsPart())
+        : "%s s".formatted(time.toSeconds());
   }
 }

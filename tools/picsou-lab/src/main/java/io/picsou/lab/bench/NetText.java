@@ -4,6 +4,7 @@ import io.picsou.lab.bench.net.NetworkMeasurement;
 import io.picsou.lab.bench.net.NetworkMeasurement.Spread;
 import io.picsou.lab.bench.net.NetworkShape;
 import java.io.PrintWriter;
+import java.util.Locale;
 import java.util.stream.DoubleStream;
 
 /**
@@ -29,15 +30,17 @@ final class NetText {
         formatRates(measured.pairMbit()));
     out.printf(
         ROW,
-        "one host to %d across, Mbit/s".formatted(measured.sharedNicMbit().each().count()),
+        "one host to %s across, Mbit/s".formatted(measured.sharedNicMbit().each().count()),
         formatLimit(
             DoubleStream.of(shape.nicMbit(), shape.lineMbit())
                 .filter(mbit -> mbit > 0)
                 .min()
                 .orElse(0)),
-        "%.1f, each %s"
-            .formatted(
-                measured.sharedNicMbit().total(), formatRates(measured.sharedNicMbit().each())));
+        String.format(
+            Locale.ROOT,
+            "%.1f, each %s",
+            measured.sharedNicMbit().total(),
+            formatRates(measured.sharedNicMbit().each())));
     out.printf(
         ROW, "round trip across, ms", shape.rttMillis(), formatMillis(measured.acrossRttMillis()));
     out.printf(ROW, "round trip within a region, ms", "", formatMillis(measured.localRttMillis()));
@@ -45,7 +48,7 @@ final class NetText {
         ROW,
         "packet loss across, %",
         NetworkShape.text(shape.tcp().lossPercent()),
-        "%.2f retransmitted".formatted(measured.retransmittedPercent()));
+        String.format(Locale.ROOT, "%.2f retransmitted", measured.retransmittedPercent()));
     out.printf(ROW, "congestion control", shape.tcp().congestionControl(), "-");
     out.println();
     out.println("Measured is TCP's payload: at most 95.6 % of a limit. Delay: " + measured.delay());
@@ -60,10 +63,11 @@ final class NetText {
   private static String formatRates(Spread spread) {
     return spread == null
         ? "-"
-        : "%.1f (%.1f-%.1f)".formatted(spread.median(), spread.min(), spread.max());
+        : String.format(
+            Locale.ROOT, "%.1f (%.1f-%.1f)", spread.median(), spread.min(), spread.max());
   }
 
   private static String formatMillis(Double millis) {
-    return millis == null ? "-" : "%.2f".formatted(millis);
+    return millis == null ? "-" : String.format(Locale.ROOT, "%.2f", millis);
   }
 }

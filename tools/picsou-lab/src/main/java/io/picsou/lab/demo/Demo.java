@@ -5,6 +5,7 @@ import io.picsou.runner.StatisticsFile;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
@@ -283,12 +284,13 @@ public final class Demo implements AutoCloseable {
     listener.onProgress((long) (Math.min(1, delivered) * cluster.committed()));
     if (System.nanoTime() - deadline > 0) {
       throw new DemoFailure(
-          "not finished after %d s: %d of %d entries are committed, B's logs have %.0f %% of it"
-              .formatted(
-                  options.limit().toSeconds(),
-                  cluster.committed(),
-                  options.entries(),
-                  delivered * 100));
+          String.format(
+              Locale.ROOT,
+              "not finished after %d s: %d of %d entries are committed, B's logs have %.0f %% of it",
+              options.limit().toSeconds(),
+              cluster.committed(),
+              options.entries(),
+              delivered * 100));
     }
   }
 

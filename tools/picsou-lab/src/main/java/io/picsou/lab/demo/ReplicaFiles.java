@@ -35,7 +35,7 @@ final class ReplicaFiles {
       throws IOException {
     String source =
         """
-        name=a%1$d-log
+        name=a%1$s-log
         connector.class=io.picsou.connect.source.FileSourceConnector
         rsm.id=a
         file.path=log
@@ -43,7 +43,7 @@ final class ReplicaFiles {
         """;
     String sink =
         """
-        name=a%1$d-sender
+        name=a%1$s-sender
         connector.class=io.picsou.connect.sink.PicsouSinkConnector
         topics=entries
         """;
@@ -55,13 +55,13 @@ final class ReplicaFiles {
       throws IOException {
     String source =
         """
-        name=b%1$d-receiver
+        name=b%1$s-receiver
         connector.class=io.picsou.connect.source.PicsouSourceConnector
         topic=entries
         """;
     String sink =
         """
-        name=b%1$d-log
+        name=b%1$s-log
         connector.class=io.picsou.connect.sink.FileSinkConnector
         topics=entries
         file.path=log
@@ -78,12 +78,12 @@ final class ReplicaFiles {
             .collect(Collectors.joining(","));
     return """
     picsou.link.id=a-to-b
-    picsou.replica.id=%d
+    picsou.replica.id=%s
     picsou.sending.cluster=a
     picsou.sending.replicas=%s
     picsou.receiving.cluster=b
     picsou.receiving.replicas=%s
-    picsou.reorder.window.min.ms=%d
+    picsou.reorder.window.min.ms=%s
     %s
     """
         .formatted(

@@ -66,7 +66,7 @@ final class ReplicaProcess implements AutoCloseable {
   void check() {
     if (!killed && !process.isAlive()) {
       throw new DemoFailure(
-          "%s exited unexpectedly with exit code %d: %s"
+          "%s exited unexpectedly with exit code %s: %s"
               .formatted(name(), process.exitValue(), ServerProcess.lastLines(server.log())));
     }
   }

@@ -37,7 +37,7 @@ final class ClaimsTable {
     row(
         "**1.** Picsou is 2.5 to 15 times as fast as ATA, and gains with the cluster size.",
         where,
-        "%s times ATA, or %s with %d replicas that %s"
+        "%s times ATA, or %s with %s replicas that %s"
             .formatted(
                 list(leads, Rounding::twoDigits),
                 Rounding.twoDigits(memory.ratio("PICSOU", "ATA")),
@@ -62,7 +62,7 @@ final class ClaimsTable {
   private void faults(Path results) throws IOException {
     ClaimResult crash = ClaimResult.read(results, "crash");
     String dead =
-        "%d of %d replicas dead on each side".formatted(crash.replicas() / 3, crash.replicas());
+        "%s of %s replicas dead on each side".formatted(crash.replicas() / 3, crash.replicas());
     lead("**2.** With crashes, Picsou is 2.5 to 7 times as fast as ATA.", dead, crash);
     for (String system : List.of("LL", "OTU")) {
       double ratio = crash.ratio(system, "ATA");
@@ -85,7 +85,7 @@ final class ClaimsTable {
   private void byzantine(String claim, String acknowledgments, ClaimResult result) {
     lead(
         claim,
-        "The acknowledgments of %d of %d are %s"
+        "The acknowledgments of %s of %s are %s"
             .formatted(result.replicas() / 3, result.replicas(), acknowledgments),
         result);
   }

@@ -77,7 +77,7 @@ class PublishedResultsTest {
     assertSection(
         readme,
         Pattern.compile("\\d+ of \\d+ checks hold"),
-        "%d of %d checks hold".formatted(holding, rows.size()));
+        "%s of %s checks hold".formatted(holding, rows.size()));
   }
 
   /**

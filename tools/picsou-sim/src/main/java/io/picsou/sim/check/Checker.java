@@ -1,6 +1,7 @@
 package io.picsou.sim.check;
 
 import io.picsou.sim.node.Observer;
+import java.util.Locale;
 
 /**
  * Checks one invariant of docs/protocol.md during one history. It throws a {@link Violation} from
@@ -23,7 +24,7 @@ public abstract class Checker implements Observer {
 
   final void require(boolean holds, String message, Object... arguments) {
     if (!holds) {
-      throw new Violation(name(), String.format(message, arguments));
+      throw new Violation(name(), String.format(Locale.ROOT, message, arguments));
     }
   }
 }

@@ -1,5 +1,7 @@
 package io.picsou.sim.net;
 
+import java.util.Locale;
+
 /**
  * A 64-bit hash of all events in order. Two histories with the same hash are considered identical.
  */
@@ -18,6 +20,6 @@ public final class TraceHash {
 
   @Override
   public String toString() {
-    return String.format("%016x", value());
+    return String.format(Locale.ROOT, "%016x", value());
   }
 }

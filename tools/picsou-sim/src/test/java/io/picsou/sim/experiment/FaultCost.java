@@ -124,7 +124,7 @@ record FaultCost(Setup setup, String name, List<Fault> faults) {
 
   @Override
   public String toString() {
-    return "n=%d %s %d kbit/s%s: %s"
+    return "n=%s %s %s kbit/s%s: %s"
         .formatted(
             setup.replicas(),
             setup.mode(),

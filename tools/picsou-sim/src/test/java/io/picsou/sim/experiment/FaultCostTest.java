@@ -143,7 +143,7 @@ class FaultCostTest {
             .flatMap(side -> IntStream.range(0, count).mapToObj(i -> new Peer(side, 1 + i * step)))
             .toList();
     String name =
-        "%d %s dead %s".formatted(count, step == 1 ? "adjacent" : "spread", List.of(sides));
+        "%s %s dead %s".formatted(count, step == 1 ? "adjacent" : "spread", List.of(sides));
     return FaultCost.ofCrashes(setup, name, dead);
   }
 

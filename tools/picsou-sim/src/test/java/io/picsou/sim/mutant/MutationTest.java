@@ -60,7 +60,7 @@ class MutationTest {
   private static String rowOf(Mutant mutant, String[] caught) {
     return caught == null
         ? ""
-        : "| %s | `%s` | %s | %d |".formatted(mutant, caught[0], caught[1], mutant.seeds());
+        : "| %s | `%s` | %s | %s |".formatted(mutant, caught[0], caught[1], mutant.seeds());
   }
 
   /** Returns a variant's row of the table, or a row with seed 1 if it has none yet. */

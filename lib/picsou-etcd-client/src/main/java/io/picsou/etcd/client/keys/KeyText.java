@@ -3,6 +3,7 @@ package io.picsou.etcd.client.keys;
 import com.google.protobuf.ByteString;
 import java.io.ByteArrayOutputStream;
 import java.util.Collection;
+import java.util.Locale;
 import java.util.stream.Collectors;
 
 /**
@@ -21,7 +22,7 @@ public final class KeyText {
     StringBuilder text = new StringBuilder(key.size());
     for (byte each : key) {
       if (each == '%' || each < FIRST_VISIBLE || each > LAST_VISIBLE) {
-        text.append("%%%02X".formatted(each));
+        text.append(String.format(Locale.ROOT, "%%%02X", each));
       } else {
         text.append((char) each);
       }

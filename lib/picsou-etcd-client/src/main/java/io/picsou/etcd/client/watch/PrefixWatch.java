@@ -26,7 +26,7 @@ public final class PrefixWatch {
     private CompactedException(long revision, long completed) {
       super(
           "revision " + (completed + 1) + " was compacted",
-          "etcd has compacted its history up to revision %d, and it was read only up to revision %d"
+          "etcd has compacted its history up to revision %s, and it was read only up to revision %s"
               .formatted(revision, completed));
       this.revision = revision;
     }

@@ -57,7 +57,7 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
 
   RsmException tooLarge(long revision, Status status) {
     return RsmException.fatal(
-        "etcd member %s answers the watch from revision %d with a message larger than %s=%d (%s);"
+        "etcd member %s answers the watch from revision %s with a message larger than %s=%s (%s);"
                 .formatted(
                     member,
                     revision,
@@ -87,7 +87,7 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
   public RsmException compacted(long nextRevision, long compactRevision) {
     return new HistoryUnavailableException(
         "revision " + nextRevision + " was compacted",
-        "etcd member %s has compacted its history up to revision %d, but revision %d was not read"
+        "etcd member %s has compacted its history up to revision %s, but revision %s was not read"
                 .formatted(member, compactRevision, nextRevision)
             + " yet."
             + RESUME_ADVICE);
@@ -97,7 +97,7 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
   RsmException skipped(long revision) {
     return new HistoryUnavailableException(
         "revisions after " + revision + " are missing",
-        ("etcd member %s leaves out revisions after %d; compare it with its cluster (etcdctl"
+        ("etcd member %s leaves out revisions after %s; compare it with its cluster (etcdctl"
                     + " endpoint")
                 .formatted(member, revision)
             + " hashkv)."
@@ -111,7 +111,7 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
             + revision
             + " has changed: the cluster was "
             + HistoryUnavailableException.REWRITTEN,
-        "etcd member %s shows other changes at revision %d than were read there before:"
+        "etcd member %s shows other changes at revision %s than were read there before:"
                 .formatted(member, revision)
             + " its cluster was restored from a backup or wiped, and has used revisions again."
             + RESUME_ADVICE);
@@ -124,7 +124,7 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
   RsmException wentBack(long revision, long clusterRevision) {
     if (revision == config.baseRevision()) {
       return RsmException.fatal(
-          "%s=%d, but the cluster of etcd member %s is at revision %d only: set the revision of the"
+          "%s=%s, but the cluster of etcd member %s is at revision %s only: set the revision of the"
                   .formatted(EtcdConfig.BASE_REVISION, revision, member, clusterRevision)
               + " snapshot that the target was started from, or 1 to replicate the whole"
               + " history. If the cluster was restored or wiped, or belongs to a pair, leave that"
@@ -135,7 +135,7 @@ public record WatchErrors(EtcdConfig config, EtcdMember member) {
             + clusterRevision
             + ": it was "
             + HistoryUnavailableException.REWRITTEN,
-        "The cluster of etcd member %s is at revision %d, but was read up to revision %d before: it"
+        "The cluster of etcd member %s is at revision %s, but was read up to revision %s before: it"
                 .formatted(member, clusterRevision, revision)
             + " was restored from a backup or wiped, and will use revisions again."
             + RESUME_ADVICE);

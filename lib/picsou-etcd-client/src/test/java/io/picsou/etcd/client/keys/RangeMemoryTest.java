@@ -10,6 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.TreeSet;
 import java.util.UUID;
@@ -86,14 +87,15 @@ class RangeMemoryTest {
     List<String> kinds = List.of("configmaps", "events", "leases/node", "pods", "secrets");
     return texts(i -> {
       int space = (int) Math.min(300, 1 / Math.pow(random.nextDouble(), 1.4));
-      return "/registry/%s/ns-%s%d/app%d-%08x-%05x"
-          .formatted(
-              kinds.get(Math.min(random.nextInt(9), 4)),
-              space % 3 == 0 ? "team-" : "x",
-              space,
-              (int) Math.min(5_000, 1 / Math.pow(random.nextDouble(), 2)),
-              random.nextInt(),
-              random.nextInt(1 << 20));
+      return String.format(
+          Locale.ROOT,
+          "/registry/%s/ns-%s%s/app%s-%08x-%05x",
+          kinds.get(Math.min(random.nextInt(9), 4)),
+          space % 3 == 0 ? "team-" : "x",
+          space,
+          (int) Math.min(5_000, 1 / Math.pow(random.nextDouble(), 2)),
+          random.nextInt(),
+          random.nextInt(1 << 20));
     });
   }
 
@@ -122,7 +124,7 @@ class RangeMemoryTest {
         Arguments.of("even folders", texts(i -> "/d" + i / 1000 + "/k" + i % 1000)),
         Arguments.of(
             "as many keys in a folder as in a page",
-            texts(i -> "/registry/pods/ns-%04d/pod-%09d".formatted(i / PAGE, i))),
+            texts(i -> String.format(Locale.ROOT, "/registry/pods/ns-%04d/pod-%09d", i / PAGE, i))),
         Arguments.of("two digits", texts(Integer::toBinaryString)));
   }
 

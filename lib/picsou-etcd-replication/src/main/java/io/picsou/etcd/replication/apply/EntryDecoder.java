@@ -75,7 +75,7 @@ public final class EntryDecoder {
       LeaseHeaders.addNotes(entry, changes.leases());
       return changes;
     } catch (IllegalArgumentException e) {
-      throw new RsmException("entry %d: %s".formatted(entry.sequence(), e.getMessage()), false, e);
+      throw new RsmException("entry %s: %s".formatted(entry.sequence(), e.getMessage()), false, e);
     }
   }
 
@@ -126,7 +126,7 @@ public final class EntryDecoder {
       return Echo.author(entry) == null ? revision : Echo.unwrap(revision);
     } catch (IllegalArgumentException e) {
       throw new RsmException(
-          "entry %d is not an etcd revision (%s): only a log read from etcd can be applied to etcd"
+          "entry %s is not an etcd revision (%s): only a log read from etcd can be applied to etcd"
               .formatted(entry.sequence(), e.getMessage()),
           false,
           e);

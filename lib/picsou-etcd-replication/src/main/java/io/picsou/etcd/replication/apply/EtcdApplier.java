@@ -250,7 +250,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     }
     if (entry.sequence() != position() + 1 && !(isChunk && entry.isStart())) {
       throw RsmException.fatal(
-          "entry %d came where entry %d belongs: it cannot be applied to etcd %s"
+          "entry %s came where entry %s belongs: it cannot be applied to etcd %s"
               .formatted(entry.sequence(), position() + 1, target));
     }
     if (!hasCheckpoint && link.isKnown() && !isOneCluster) {
@@ -398,7 +398,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
     } catch (DivergedException e) {
       throw stop(e);
     } catch (IllegalArgumentException e) {
-      throw new RsmException("entry %d: %s".formatted(entry.sequence(), e.getMessage()), false, e);
+      throw new RsmException("entry %s: %s".formatted(entry.sequence(), e.getMessage()), false, e);
     }
   }
 
@@ -600,7 +600,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
 
   static SetBackException setBack(KvClient target, SinkCheckpoint key, long stored, long applied) {
     return new SetBackException(
-        "etcd %s: key %s says that entry %d was applied last, but it was entry %d: the cluster was"
+        "etcd %s: key %s says that entry %s was applied last, but it was entry %s: the cluster was"
                 .formatted(target, key, stored, applied)
             + " restored or recreated, or another client changed the key; restart the task to"
             + " resume from there");

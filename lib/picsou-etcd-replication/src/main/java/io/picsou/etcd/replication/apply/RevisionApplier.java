@@ -242,7 +242,7 @@ public final class RevisionApplier {
 
   /** Names a single change in error messages. */
   static String describe(long sequence, ChangeSet change) {
-    return "the key %s of entry %d".formatted(KeyText.someOf(change.keys()), sequence);
+    return "the key %s of entry %s".formatted(KeyText.someOf(change.keys()), sequence);
   }
 
   /** The stored count holds only while nobody has written the checkpoint without the record. */

@@ -35,14 +35,14 @@ record HistoryCheck(Connection connection, ByteString probeKey) {
   void verify(Position position, ResponseHeader current) {
     if (current.getRevision() < position.revision()) {
       throw restored(
-          "it is at revision %d, but was read up to revision %d"
+          "it is at revision %s, but was read up to revision %s"
               .formatted(current.getRevision(), position.revision()));
     }
     ChangeChecksum last = position.lastChange();
     // A user may have set the offset's revision to before that change.
     if (last != null && last.revision() <= position.revision() && !has(last, position)) {
       throw restored(
-          "it lacks the change of key %s that was read at revision %d"
+          "it lacks the change of key %s that was read at revision %s"
               .formatted(KeyText.of(last.key()), last.revision()));
     }
   }

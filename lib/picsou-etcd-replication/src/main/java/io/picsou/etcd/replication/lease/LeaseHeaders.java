@@ -100,7 +100,7 @@ public final class LeaseHeaders {
       Matcher item = LEASE.matcher(each);
       if (!item.matches() || Integer.parseInt(item.group(1)) >= keys.size()) {
         throw new IllegalArgumentException(
-            "'%s' in header %s is not the lease of one of %d keys"
+            "'%s' in header %s is not the lease of one of %s keys"
                 .formatted(each, LEASES, keys.size()));
       }
       leases.put(

@@ -110,7 +110,7 @@ public final class LeaseSwitch {
     if (laggingSinceNanos == null) {
       laggingSinceNanos = now;
     }
-    String why = "the member is at revision %d, but its watch showed %d".formatted(reached, wanted);
+    String why = "the member is at revision %s, but its watch showed %s".formatted(reached, wanted);
     if (now - laggingSinceNanos > TIMEOUT_NANOS) {
       laggingSinceNanos = null;
       throw new HistoryUnavailableException(why, why);

@@ -154,7 +154,7 @@ public final class RevisionSequencer {
         && !config.forwardApplied()
         && !config.isTwoWay()) {
       throw RsmException.fatal(
-          ("A sink has written to %s in revision %d of etcd %s, and this source cannot tell whether"
+          ("A sink has written to %s in revision %s of etcd %s, and this source cannot tell whether"
                   + " to replicate that. In a chain of clusters, or after a promotion, set %s=true. For"
                   + " two-way replication, set it to false at both sides")
               .formatted(
@@ -217,7 +217,7 @@ public final class RevisionSequencer {
   private HistoryUnavailableException otherHistory(long revision) {
     return new HistoryUnavailableException(
         "revision " + revision + " does not continue the log",
-        "etcd member %s has another history at revision %d than what was read up to entry %d: its"
+        "etcd member %s has another history at revision %s than what was read up to entry %s: its"
                 .formatted(config.endpoints(), revision, lastSequence)
             + " cluster was restored from a backup."
             + WatchErrors.RESUME_ADVICE);
@@ -227,7 +227,7 @@ public final class RevisionSequencer {
     long expected = last.revision() + 1;
     if (revision.revision() != expected) {
       throw RsmException.fatal(
-          "etcd member %s went from revision %d to %d: revisions are missing in between; compare"
+          "etcd member %s went from revision %s to %s: revisions are missing in between; compare"
                   .formatted(config.endpoints(), expected - 1, revision.revision())
               + " the member with its cluster (etcdctl endpoint hashkv) before you resume");
     }
@@ -245,7 +245,7 @@ public final class RevisionSequencer {
     long bytes = EntryCodec.encodedBytes(entry);
     if (bytes > EntryCodec.MAX_ENTRY_BYTES) {
       throw RsmException.fatal(
-          "revision %d of etcd member %s makes an entry of %d bytes, the limit is %d"
+          "revision %s of etcd member %s makes an entry of %s bytes, the limit is %s"
                   .formatted(
                       revision.revision(), config.endpoints(), bytes, EntryCodec.MAX_ENTRY_BYTES)
               + "; leave its keys out by "

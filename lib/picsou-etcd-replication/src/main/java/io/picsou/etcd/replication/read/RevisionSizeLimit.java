@@ -84,8 +84,8 @@ public final class RevisionSizeLimit {
       }
     } else if (isForwarded && payload > EntryCodec.MAX_ENTRY_BYTES) {
       throw RsmException.fatal(
-          ("revision %d of etcd member %s changes more than the %d bytes that an entry can hold."
-                  + " Let a snapshot replace it with %s=snapshot and a record limit well above %d bytes,"
+          ("revision %s of etcd member %s changes more than the %s bytes that an entry can hold."
+                  + " Let a snapshot replace it with %s=snapshot and a record limit well above %s bytes,"
                   + " or leave its keys out with %s")
               .formatted(
                   revision.revision(),
@@ -101,7 +101,7 @@ public final class RevisionSizeLimit {
   public static RsmException withoutSnapshot(
       HistoryUnavailableException oversized, RsmException failure) {
     return new RsmException(
-        ("%s. The snapshot is needed because %s. Records can hold up to %d bytes if you raise"
+        ("%s. The snapshot is needed because %s. Records can hold up to %s bytes if you raise"
                 + " producer.override.max.request.size, producer.override.buffer.memory and"
                 + " topic.creation.default.max.message.bytes of the source connectors on both"
                 + " sides, and max.message.bytes of their existing topics")
@@ -120,7 +120,7 @@ public final class RevisionSizeLimit {
   private static HistoryUnavailableException needsSnapshot(
       RevisionEvents revision, long limit, String of) {
     String reason =
-        "revision %d changes more than the %d bytes that %s"
+        "revision %s changes more than the %s bytes that %s"
             .formatted(revision.revision(), limit, of);
     return new HistoryUnavailableException(reason, reason);
   }

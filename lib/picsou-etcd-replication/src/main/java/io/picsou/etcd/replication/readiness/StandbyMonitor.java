@@ -56,11 +56,11 @@ public final class StandbyMonitor {
     }
     if (sizeWarning.isDue(health.outgrowsSource(), nowNanos)) {
       sizeWarning.warn.accept(
-          ("the target's database uses %d MiB%s. Compactions are not replicated, so it may grow to"
+          ("the target's database uses %s MiB%s. Compactions are not replicated, so it may grow to"
                   + " its quota: start the target's members with --auto-compaction-retention=5m")
               .formatted(
                   targetBytes >> 20,
-                  source == 0 ? "" : ", the source's at most %d MiB".formatted(source >> 20)));
+                  source == 0 ? "" : ", the source's at most %s MiB".formatted(source >> 20)));
     }
   }
 
@@ -70,7 +70,7 @@ public final class StandbyMonitor {
     if (quotaWarning.isDue(
         quota > 0 && standby.getDbSizeInUse() - supersededBytes > quota / 3, nowNanos)) {
       quotaWarning.warn.accept(
-          ("the target's database uses %d MiB of its quota of %d MiB, and a promotion may need up"
+          ("the target's database uses %s MiB of its quota of %s MiB, and a promotion may need up"
                   + " to twice as much again: check it with picsou promote STANDBY --lost --dry-run"
                   + " or picsou connect failover PAIR_FILE STANDBY --lost --dry-run,"
                   + " or raise the target's --quota-backend-bytes")

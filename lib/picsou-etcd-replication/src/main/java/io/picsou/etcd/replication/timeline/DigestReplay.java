@@ -63,7 +63,7 @@ final class DigestReplay implements AutoCloseable {
   int finish(Duration timeout) throws InterruptedException {
     if (goal - last.revision() > MAX_REVISIONS) {
       String reason =
-          "the last digest of the history is %d revisions old".formatted(goal - last.revision());
+          "the last digest of the history is %s revisions old".formatted(goal - last.revision());
       throw new HistoryUnavailableException(reason, reason);
     }
     long deadline = System.nanoTime() + timeout.toNanos();

@@ -8,7 +8,7 @@ public final class DivergedException extends RsmException {
 
   DivergedException(String log, long revision) {
     super(
-        ("The etcd cluster of log %s has another history up to revision %d than this copy: it was restored"
+        ("The etcd cluster of log %s has another history up to revision %s than this copy: it was restored"
                 + " from a backup or rebuilt, or has lost writes in another way. Replication has stopped, so that the target"
                 + " keeps its data. To keep that data, promote the target with picsou connect failover --lost. To"
                 + " overwrite the target, run picsou connect start --replace, which saves the data to a rescue file")

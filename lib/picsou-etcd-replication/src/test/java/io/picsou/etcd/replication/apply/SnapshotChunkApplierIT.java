@@ -28,6 +28,7 @@ import io.picsou.etcd.replication.write.CheckpointedWriter;
 import io.picsou.rsm.SetBackException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
@@ -46,7 +47,7 @@ class SnapshotChunkApplierIT extends SharedMemberFixture {
   private static Frame chunk(String log, long sequence, boolean start, int keys) {
     List<Page.Item> items =
         IntStream.range(0, keys)
-            .mapToObj(i -> EtcdClient.bytes("%s/%05d".formatted(log, i)))
+            .mapToObj(i -> EtcdClient.bytes(String.format(Locale.ROOT, "%s/%05d", log, i)))
             .map(key -> new Page.Item(key, ByteString.EMPTY, 0))
             .toList();
     SnapshotChunk chunk =

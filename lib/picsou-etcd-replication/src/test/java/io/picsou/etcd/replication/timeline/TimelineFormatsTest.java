@@ -6,6 +6,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.etcd.replication.records.SnapshotMarker;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.function.Function;
 import net.jqwik.api.ForAll;
@@ -34,7 +35,9 @@ class TimelineFormatsTest {
   @Property(seed = "1")
   void valuesAreReadBackAndDamagedOnesNeverThrow(@ForAll long seed) {
     Random random = new Random(seed);
-    String witness = "%d:%d:%08x:/key".formatted(number(random), number(random), random.nextInt());
+    String witness =
+        String.format(
+            Locale.ROOT, "%s:%s:%08x:/key", number(random), number(random), random.nextInt());
     check(
         new Lineage(number(random), List.of(timeline(random), timeline(random)), List.of(witness)),
         Lineage::value,

@@ -164,7 +164,7 @@ public final class LinkEndsCheck {
       findings.put(
           LinkKeys.LISTEN,
           Finding.warning(
-              "%s needs a port for each of its %d receivers, but %s is %s. Widen that range, and that of %1$s.%s"
+              "%s needs a port for each of its %s receivers, but %s is %s. Widen that range, and that of %1$s.%s"
                   .formatted(link.to(), count, LinkKeys.LISTEN, listen, LinkKeys.PLACES)));
     }
     List<HostPorts> places = places().stream().map(HostPorts::parse).toList();

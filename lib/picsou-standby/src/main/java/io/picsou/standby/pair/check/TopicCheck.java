@@ -112,7 +112,7 @@ public final class TopicCheck {
       return List.of(
           Finding.error(
               about(
-                      "has %d partitions, but needs one for each etcd member. Create a topic with %s, and name it in %s.%s")
+                      "has %s partitions, but needs one for each etcd member. Create a topic with %s, and name it in %s.%s")
                   .formatted(partitions, requirements(), side.name(), setting)));
     }
     return checkConfig(configOf(admin, topic));
@@ -142,18 +142,18 @@ public final class TopicCheck {
     if (limit < batch) {
       findings.add(
           Finding.error(
-              about("has max.message.bytes=%d. Raise it, or lower producer.override.batch.size=%d")
+              about("has max.message.bytes=%s. Raise it, or lower producer.override.batch.size=%s")
                   .formatted(limit, batch)));
     } else if (limit < LARGEST_RECORD) {
       findings.add(
           Finding.warning(
-              about("has max.message.bytes=%d, so a larger etcd revision fails the task. Raise it")
+              about("has max.message.bytes=%s, so a larger etcd revision fails the task. Raise it")
                   .formatted(limit)));
     } else if (limit < link.largestRecord()) {
       findings.add(
           Finding.warning(
               about(
-                      "has max.message.bytes=%d, so a larger deletion fails the task. Raise it, or set %s.%s=%1$d, so that a snapshot replaces such a deletion")
+                      "has max.message.bytes=%s, so a larger deletion fails the task. Raise it, or set %s.%s=%1$s, so that a snapshot replaces such a deletion")
                   .formatted(limit, link.from().name(), PairLink.REQUEST_SIZE)));
     }
     long retention = KafkaValues.number(config, TopicConfig.RETENTION_MS_CONFIG, -1);
@@ -161,7 +161,7 @@ public final class TopicCheck {
       findings.add(
           Finding.warning(
               about(
-                      "has retention.ms=%d. Keep it above etcd.snapshot.interval.ms, by default a day")
+                      "has retention.ms=%s. Keep it above etcd.snapshot.interval.ms, by default a day")
                   .formatted(retention)));
     }
     return findings.isEmpty() ? List.of(Finding.ok(about("is suitable"))) : findings;
@@ -176,7 +176,7 @@ public final class TopicCheck {
   }
 
   private String requirements() {
-    return "partitions=%d, cleanup.policy=delete, retention.ms=604800000, max.message.bytes=16777216"
+    return "partitions=%s, cleanup.policy=delete, retention.ms=604800000, max.message.bytes=16777216"
         .formatted(side.replicas());
   }
 }

@@ -177,7 +177,7 @@ public record TopicReplication(
 
   private static List<Finding> report(
       PairSide side, String topics, long factor, Map<String, String> config) {
-    String text = "%s: the replication factor of %s is %d".formatted(side.name(), topics, factor);
+    String text = "%s: the replication factor of %s is %s".formatted(side.name(), topics, factor);
     if (factor < WANTED_FACTOR) {
       return List.of(
           Finding.warning(

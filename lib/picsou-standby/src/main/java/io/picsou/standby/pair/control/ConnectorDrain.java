@@ -139,7 +139,7 @@ record ConnectorDrain(
               standby);
       if (lastAtSource > reconciler.received()) {
         workers.say(
-            "Entries %d to %d are still in the topic at %s, because the link does not deliver them."
+            "Entries %s to %s are still in the topic at %s, because the link does not deliver them."
                 .formatted(reconciler.received() + 1, lastAtSource, link.from().name()));
       }
       return result;

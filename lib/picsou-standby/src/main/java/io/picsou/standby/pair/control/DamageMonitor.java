@@ -88,7 +88,7 @@ final class DamageMonitor {
     if (!stallTimeout().equals(timeout)) {
       report(Damage.SUSPECTED);
       throw new RepairNeededException(
-          "The standby has applied no entry for %d s.".formatted(stallTimeout().toSeconds()));
+          "The standby has applied no entry for %s s.".formatted(stallTimeout().toSeconds()));
     }
   }
 

@@ -243,7 +243,7 @@ final class FileDeployment implements Deployment {
         deadline = Time.SYSTEM.now().plus(session.timeout());
       } else if (Time.SYSTEM.now().compareTo(deadline) >= 0) {
         throw RsmException.fatal(
-            "The files in %s were not deployed within %d s. Clients may keep using %s. Deploy the files, prune the connectors that have none, and repeat this command, which continues. Still needed:%n* %s"
+            "The files in %s were not deployed within %s s. Clients may keep using %s. Deploy the files, prune the connectors that have none, and repeat this command, which continues. Still needed:%n* %s"
                 .formatted(
                     files.directories(),
                     session.timeout().toSeconds(),

@@ -252,7 +252,7 @@ record LinkRepair(
       case NEW_TOPICS -> {
         if (!isDrained && drain.backlog() != Backlog.LOST && drain.received() > checkpoint) {
           workers.say(
-              "warning: The sink cannot read entries %d to %d from its topic. %s sends its own history instead."
+              "warning: The sink cannot read entries %s to %s from its topic. %s sends its own history instead."
                   .formatted(checkpoint + 1, drain.received(), link.from().name()));
         }
         if (intact.isEmpty() && !canReplay) {
@@ -277,7 +277,7 @@ record LinkRepair(
     String problem =
         switch (drain.backlog()) {
           case UNDELIVERED ->
-              "The link must deliver its entries first, because %s has compacted the revisions after %d or is too far ahead. %s would be incomplete until a snapshot has ended."
+              "The link must deliver its entries first, because %s has compacted the revisions after %s or is too far ahead. %s would be incomplete until a snapshot has ended."
                   .formatted(link.from().name(), revision, link.to().name());
           case SILENT ->
               drain.problem()

@@ -248,7 +248,7 @@ final class LinkUpdate {
 
   /** Describes the link after a handover. */
   String goal() {
-    return "new topics at the checkpoint of %s (members: %d at %s, %d at %s)"
+    return "new topics at the checkpoint of %s (members: %s at %s, %s at %s)"
         .formatted(
             link.to().name(),
             link.from().replicas(),
@@ -278,7 +278,7 @@ final class LinkUpdate {
       PairSide side = link.sideOf(now);
       if (isResized(now) && reverse.hasNamedTopic(later)) {
         workers.say(
-            "warning: %s: for a failover, %s.%s must also name a topic with partitions=%d"
+            "warning: %s: for a failover, %s.%s must also name a topic with partitions=%s"
                 .formatted(side.name(), side.name(), later.topicSetting(), side.replicas()));
       }
     });

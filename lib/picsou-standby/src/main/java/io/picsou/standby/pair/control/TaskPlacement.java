@@ -67,7 +67,7 @@ public record TaskPlacement(
   private Risk missingPaths(Task receiver) {
     return new Risk(
         false,
-        "%s: receiver %d on worker %s is not connected to the senders %s. Check that they run, and that they reach it at %1$s.%s"
+        "%s: receiver %s on worker %s is not connected to the senders %s. Check that they run, and that they reach it at %1$s.%s"
             .formatted(
                 link.to().name(),
                 receiver.id(),
@@ -100,7 +100,7 @@ public record TaskPlacement(
         risks.add(
             new Risk(
                 stops,
-                "%s: worker %s has %d of %d running tasks of %s, and %d of %d of %s. Its loss %s. %s"
+                "%s: worker %s has %s of %s running tasks of %s, and %s of %s of %s. Its loss %s. %s"
                     .formatted(
                         side.name(),
                         worker,

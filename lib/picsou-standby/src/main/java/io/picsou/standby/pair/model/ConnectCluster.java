@@ -670,7 +670,7 @@ public final class ConnectCluster {
       return pending
           .await(limit)
           .orElseThrow(() ->
-              noAnswer("%s has not succeeded within %d s".formatted(request, limit.toSeconds())));
+              noAnswer("%s has not succeeded within %s s".formatted(request, limit.toSeconds())));
     } finally {
       pending.cancel();
     }

@@ -11,6 +11,7 @@ import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -127,7 +128,7 @@ public record PairLink(
 
   private static final SecureRandom RANDOM = new SecureRandom();
   private static final DateTimeFormatter TIME =
-      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
+      DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
   /** Returns a link with a new, unique ID. */
   public static PairLink withNewId(Pair pair, PairSide from, PairSide to, boolean replace) {
@@ -135,7 +136,7 @@ public record PairLink(
         title(from, to)
             + "-"
             + TIME.format(Instant.now())
-            + "-%06x".formatted(RANDOM.nextInt(1 << 24));
+            + String.format(Locale.ROOT, "-%06x", RANDOM.nextInt(1 << 24));
     return new PairLink(pair, from, to, id, 0, 0, replace);
   }
 

@@ -191,7 +191,7 @@ public final class ProgressOutput implements ProgressListener, AutoCloseable {
       advice = null;
     }
     if (!isMuted && time.now().minus(printedAt).compareTo(pauseBefore(report)) >= 0) {
-      say(INDENT + "[%d s] %s".formatted(time.now().minus(startedAt).toSeconds(), report));
+      say(INDENT + "[%s s] %s".formatted(time.now().minus(startedAt).toSeconds(), report));
       lastReport = report;
     }
   }

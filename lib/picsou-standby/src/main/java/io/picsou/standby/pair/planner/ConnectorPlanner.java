@@ -148,7 +148,7 @@ public final class ConnectorPlanner {
     return Optional.of(
         journal.hasLasted(goal.timeout().plus(FIRST_RECORD_TIMEOUT))
             ? Result.failed(
-                "Not all tasks of the link are running after %d s. See picsou status."
+                "Not all tasks of the link are running after %s s. See picsou status."
                     .formatted(goal.timeout().toSeconds()))
             : new Wait("all tasks of the link to run"));
   }
@@ -166,7 +166,7 @@ public final class ConnectorPlanner {
         && (canReport ? journal.hasLasted(PROBATION) : journal.has(READ_OFFSETS, PICSOU_SOURCE))) {
       return Optional.of(
           Result.failed(
-              ("The link has delivered no entry for %d s. See picsou status. If a worker has"
+              ("The link has delivered no entry for %s s. See picsou status. If a worker has"
                       + " just returned from a crash, picsou connect stop and start give it tasks.")
                   .formatted(timeout.toSeconds())));
     }

@@ -226,7 +226,7 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
         sink().failures().isEmpty() ? "See picsou status." : String.join(" ", sink().failures());
     if (hasHole() && sink().failures().isEmpty()) {
       cause =
-          "Its topic has lost entry %d, which only the primary can supply again."
+          "Its topic has lost entry %s, which only the primary can supply again."
               .formatted(state.checkpoint() + 1);
     }
     if (unapplied() > 0) {
@@ -284,7 +284,7 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
   private Wait waiting() {
     if (unapplied() > 0) {
       return new Wait(
-          "the sink to apply entries %d to %d".formatted(state.checkpoint() + 1, state.received()));
+          "the sink to apply entries %s to %s".formatted(state.checkpoint() + 1, state.received()));
     }
     return new Wait("the sink to reach the end of " + names(unfinished()));
   }

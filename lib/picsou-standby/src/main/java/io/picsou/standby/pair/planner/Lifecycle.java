@@ -55,7 +55,7 @@ record Lifecycle(ConnectorRole role, LinkState state, Journal journal) {
     if (journal.hasLasted(state.changeTimeout())) {
       return Optional.of(
           Result.failed(
-              "%s has not stopped within %d s. Check the logs of its workers."
+              "%s has not stopped within %s s. Check the logs of its workers."
                   .formatted(connector().name(), state.changeTimeout().toSeconds())));
     }
     return Optional.of(new Wait(connector().name() + " to stop"));

@@ -219,7 +219,7 @@ class TuningTest {
       String client, String limit, int millis, int status, boolean isSet)
       throws InterruptedException {
     validationStatus = status;
-    PairLink link = Links.with("%s.override.%s.timeout.ms=%d".formatted(client, limit, millis));
+    PairLink link = Links.with("%s.override.%s.timeout.ms=%s".formatted(client, limit, millis));
     assertThat(settings(link, ETCD_SOURCE).containsKey(client + ".override.request.timeout.ms"))
         .isEqualTo(isSet);
   }

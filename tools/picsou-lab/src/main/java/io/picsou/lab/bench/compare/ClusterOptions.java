@@ -67,7 +67,7 @@ public record ClusterOptions(
       long maxFaulty = faults.isByzantine() ? tolerated.r() : tolerated.u();
       checkArgument(
           faulty <= maxFaulty,
-          "faulty replicas of %s have a stake of %d, but only %d may be; see --u and --r"
+          "faulty replicas of %s have a stake of %s, but only %s may be; see --u and --r"
               .formatted(NAMES.get(cluster), faulty, maxFaulty));
     }
   }

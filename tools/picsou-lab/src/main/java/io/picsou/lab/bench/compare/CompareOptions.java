@@ -236,6 +236,6 @@ public record CompareOptions(
         target != Target.RECONCILE || clusters.duplex(), "--target reconcile needs --duplex");
     checkArgument(
         target != Target.RECONCILE || workload.bytes() >= UpdateGenerator.MIN_SHARED_BYTES,
-        "--bytes: values to reconcile have %d or more".formatted(UpdateGenerator.MIN_SHARED_BYTES));
+        "--bytes: values to reconcile have %s or more".formatted(UpdateGenerator.MIN_SHARED_BYTES));
   }
 }

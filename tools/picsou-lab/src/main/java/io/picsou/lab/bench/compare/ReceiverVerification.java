@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 
 /**
  * Verifies the reports of one link's receivers against the source's log, which it reads again. Not
@@ -44,8 +45,13 @@ final class ReceiverVerification {
       ReplicaReport report = reports.get(i);
       if (report.last() != last || report.entries() != last) {
         problems.add(
-            "%s has %,d entries up to %,d instead of all %,d"
-                .formatted(names.get(i), report.entries(), report.last(), last));
+            String.format(
+                Locale.ROOT,
+                "%s has %,d entries up to %,d instead of all %,d",
+                names.get(i),
+                report.entries(),
+                report.last(),
+                last));
       } else if (report.digest() != digest.value()) {
         problems.add(names.get(i) + " has other entries than were sent: its digest differs");
       }
@@ -80,9 +86,12 @@ final class ReceiverVerification {
     for (int i = 1; i < runs.size(); i++) {
       if (runs.get(i).first() <= runs.get(i - 1).last()) {
         problems.add(
-            "%s and %s both have entry %,d"
-                .formatted(
-                    runs.get(i - 1).owner().name, runs.get(i).owner().name, runs.get(i).first()));
+            String.format(
+                Locale.ROOT,
+                "%s and %s both have entry %,d",
+                runs.get(i - 1).owner().name,
+                runs.get(i).owner().name,
+                runs.get(i).first()));
         return;
       }
     }

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -275,8 +276,10 @@ final class Trial {
     SourcePlan source = rsms.source(0, 0);
     if (source != null && source.entries() > 0 && paused.read(0) >= source.entries()) {
       throw new IOException(
-          "the log file of %,d entries ended before the run did; shorten --seconds or --warmup, or"
-                  .formatted(source.entries())
+          String.format(
+                  Locale.ROOT,
+                  "the log file of %,d entries ended before the run did; shorten --seconds or --warmup, or",
+                  source.entries())
               + " use --source generator");
     }
   }

@@ -407,7 +407,7 @@ public final class ConnectBench implements AutoCloseable {
         }
         if (idleNanos > STALL_TIMEOUT.toNanos()) {
           throw new IOException(
-              "replication stalled after entry %d of %d".formatted(arrived, sequence));
+              "replication stalled after entry %s of %s".formatted(arrived, sequence));
         }
       }
       return arrived;

@@ -244,7 +244,7 @@ public final class EtcdBench {
     replication.checkHealthy();
     if (!caughtUp) {
       throw new TimeoutException(
-          "the copy had not caught up %d s after the last write, so the run ended there"
+          "the copy had not caught up %s s after the last write, so the run ended there"
               .formatted(options.giveUpSeconds()));
     }
   }

@@ -155,7 +155,7 @@ final class EtcdConnectors implements EtcdReplication {
     }
     int victim = victim(receivers, active);
     standby.kill(victim);
-    return "%s with %d of %d tasks of %s and %d of %d active appliers"
+    return "%s with %s of %s tasks of %s and %s of %s active appliers"
         .formatted(
             standby.isLeader(victim) ? "Connect's leader" : "a worker",
             frequency(receivers, victim),

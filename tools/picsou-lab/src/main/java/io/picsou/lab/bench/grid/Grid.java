@@ -87,7 +87,7 @@ public final class Grid {
             return found.get(0);
           }
           throw new IllegalArgumentException(
-              "'%s' names %d graphs; there are:%n  %s"
+              "'%s' names %s graphs; there are:%n  %s"
                   .formatted(
                       name,
                       found.size(),

@@ -49,7 +49,7 @@ public record PointResult(
   }
 
   static String fileName(Kind kind, Point point, Timing timing) {
-    return "%s-%dx%ss%s.json"
+    return "%s-%sx%ss%s.json"
         .formatted(
             point.name(),
             timing.rounds(),

@@ -85,13 +85,13 @@ public final class ControlNamespace {
     Namespace control = Namespace.existing(tools, System.getProperty(PROPERTY));
     bridges.ip(
         List.of(
-            "link add c%d type veth peer name eth%d netns %s"
+            "link add c%s type veth peer name eth%s netns %s"
                 .formatted(region, region, control.name()),
-            "link set c%d master br%d up".formatted(region, region)));
+            "link set c%s master br%s up".formatted(region, region)));
     control.ip(
         List.of(
-            "address add 10.77.255.%d/32 dev eth%d".formatted(region + 1, region),
-            "link set eth%d up".formatted(region),
-            "route add 10.77.%d.0/24 dev eth%d".formatted(region, region)));
+            "address add 10.77.255.%s/32 dev eth%s".formatted(region + 1, region),
+            "link set eth%s up".formatted(region),
+            "route add 10.77.%s.0/24 dev eth%s".formatted(region, region)));
   }
 }

@@ -71,6 +71,6 @@ record NamespaceName(long pid, long startTicks, int run, String host) {
 
   @Override
   public String toString() {
-    return "picsou-%d-%d-%d-%s".formatted(pid, startTicks, run, host);
+    return "picsou-%s-%s-%s-%s".formatted(pid, startTicks, run, host);
   }
 }

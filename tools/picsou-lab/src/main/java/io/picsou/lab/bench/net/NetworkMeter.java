@@ -121,7 +121,7 @@ public final class NetworkMeter implements AutoCloseable {
     for (Stream stream : streams) {
       List<String> to = stream.to.stream().map(probe -> probe.host().address()).toList();
       stream.from.request(
-          "send %d %d %s".formatted(WARM_MILLIS, MEASURED_MILLIS, String.join(" ", to)));
+          "send %s %s %s".formatted(WARM_MILLIS, MEASURED_MILLIS, String.join(" ", to)));
     }
     List<Double> rates = new ArrayList<>();
     for (Stream stream : streams) {
@@ -136,7 +136,7 @@ public final class NetworkMeter implements AutoCloseable {
   }
 
   private static double roundTrip(ProbeProcess from, ProbeProcess to) throws IOException {
-    from.request("rtt %d %s".formatted(ROUND_TRIPS, to.host().address()));
+    from.request("rtt %s %s".formatted(ROUND_TRIPS, to.host().address()));
     return from.readNumbers().get(0);
   }
 

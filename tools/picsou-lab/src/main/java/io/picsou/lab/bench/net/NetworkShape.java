@@ -77,14 +77,14 @@ public record NetworkShape(
   private static void check(String what, int value, int min, int max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(
-          "%s: %d is not between %d and %d".formatted(what, value, min, max));
+          "%s: %s is not between %s and %s".formatted(what, value, min, max));
     }
   }
 
   private static void checkRate(String what, double mbit) {
     if (mbit != 0 && !(mbit >= MIN_MBIT && mbit <= MAX_MBIT)) {
       throw new IllegalArgumentException(
-          "%s: %s is not between %s and %d".formatted(what, text(mbit), MIN_MBIT, MAX_MBIT));
+          "%s: %s is not between %s and %s".formatted(what, text(mbit), MIN_MBIT, MAX_MBIT));
     }
   }
 

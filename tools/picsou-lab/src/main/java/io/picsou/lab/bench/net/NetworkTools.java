@@ -83,7 +83,7 @@ final class NetworkTools {
       }
       if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
         throw new IOException(
-            "'%s' took longer than %d s".formatted(String.join(" ", command), TIMEOUT_SECONDS));
+            "'%s' took longer than %s s".formatted(String.join(" ", command), TIMEOUT_SECONDS));
       }
       if (process.exitValue() != 0) {
         throw new IOException(

@@ -111,9 +111,9 @@ final class RegionLink {
     for (int i = 0; i < 2; i++) {
       bridges.ip(
           List.of(
-              "link add x%d type veth peer name y%d".formatted(i, i),
-              "link set x%d master br%d up".formatted(i, i),
-              "link set y%d up".formatted(i)));
+              "link add x%s type veth peer name y%s".formatted(i, i),
+              "link set x%s master br%s up".formatted(i, i),
+              "link set y%s up".formatted(i)));
     }
   }
 
@@ -137,7 +137,7 @@ final class RegionLink {
 
   private void netem() throws IOException {
     String qdisc =
-        "root netem delay %dus limit %d".formatted(oneWayMicros(), TrafficLimits.UNLIMITED_PACKETS);
+        "root netem delay %sus limit %s".formatted(oneWayMicros(), TrafficLimits.UNLIMITED_PACKETS);
     bridges.tc(List.of("qdisc add dev y0 " + qdisc, "qdisc add dev y1 " + qdisc));
   }
 
@@ -145,10 +145,10 @@ final class RegionLink {
     List<String> lines = new ArrayList<>();
     for (int i = 0; i < 2; i++) {
       lines.add(
-          "link add link y%d name tap%d index %d type macvtap mode passthru"
+          "link add link y%s name tap%s index %s type macvtap mode passthru"
               .formatted(i, i, FIRST_TAP_INDEX + i));
       // A short queue would lose packets whenever the delay line waits for a CPU.
-      lines.add("link set tap%d txqueuelen 10000 up".formatted(i));
+      lines.add("link set tap%s txqueuelen 10000 up".formatted(i));
     }
     try {
       bridges.ip(lines);

@@ -27,7 +27,7 @@ public final class ShapedNetwork implements Network, AutoCloseable {
    * The format of a host's address, from its region and its number in that region. Namespaces have
    * their own routes, so the range cannot conflict with the machine's.
    */
-  private static final String ADDRESS_FORMAT = "10.77.%d.%d";
+  private static final String ADDRESS_FORMAT = "10.77.%s.%s";
 
   private record Node(Host host, int region, Namespace namespace, String port) {}
 
@@ -78,8 +78,8 @@ public final class ShapedNetwork implements Network, AutoCloseable {
     Namespace bridges = createNamespace(BRIDGES);
     List<String> commands = new ArrayList<>();
     for (int region = 0; region < shape.regions().size(); region++) {
-      commands.add("link add br%d type bridge".formatted(region));
-      commands.add("link set br%d up".formatted(region));
+      commands.add("link add br%s type bridge".formatted(region));
+      commands.add("link set br%s up".formatted(region));
     }
     bridges.ip(commands);
     if (shape.regions().size() == 2) {
@@ -110,7 +110,7 @@ public final class ShapedNetwork implements Network, AutoCloseable {
     bridges.ip(
         List.of(
             "link add %s type veth peer name eth0 netns %s".formatted(port, host.name()),
-            "link set %s master br%d up".formatted(port, region)));
+            "link set %s master br%s up".formatted(port, region)));
     host.ip(
         List.of(
             "link set lo up",

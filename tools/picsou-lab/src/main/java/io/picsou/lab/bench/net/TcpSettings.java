@@ -48,8 +48,8 @@ final class TcpSettings {
     [ ! -e ipv6 ] || echo 1 > ipv6/conf/all/disable_ipv6
     # Cached path metrics would let one run affect the next.
     echo 1 > ipv4/tcp_no_metrics_save
-    echo "4096 131072 %1$d" > ipv4/tcp_rmem
-    echo "4096 16384 %1$d" > ipv4/tcp_wmem
+    echo "4096 131072 %1$s" > ipv4/tcp_rmem
+    echo "4096 16384 %1$s" > ipv4/tcp_wmem
     """
         .formatted(maxWindowBytes(shape));
   }

@@ -64,7 +64,7 @@ final class TrafficLimits {
   }
 
   private String tbf(double mbit) {
-    return "tbf rate %smbit burst %d limit %d"
+    return "tbf rate %smbit burst %s limit %s"
         .formatted(NetworkShape.text(mbit), burst(mbit), queue(mbit));
   }
 
@@ -80,7 +80,7 @@ final class TrafficLimits {
     List<String> lines = new ArrayList<>();
     boolean limited = shape.nicMbit() > 0;
     // Without a NIC limit, traffic that matches no filter bypasses all classes.
-    lines.add("qdisc add dev %s root handle 1: htb default %d".formatted(device, limited ? 2 : 0));
+    lines.add("qdisc add dev %s root handle 1: htb default %s".formatted(device, limited ? 2 : 0));
     String parent = "1:";
     // The classes have equal guaranteed rates that add up to the NIC's, and borrow the rest.
     long sharedKbit = Math.max(8, shape.nicMbit() * 1000L / (farAddresses.size() + 1));
@@ -104,13 +104,13 @@ final class TrafficLimits {
   private void addLeaf(
       List<String> lines, String device, String parent, String id, long kbit, double ceilMbit) {
     addClass(lines, device, parent, id, kbit, ceilMbit);
-    lines.add("qdisc add dev %s parent %s bfifo limit %d".formatted(device, id, queue(ceilMbit)));
+    lines.add("qdisc add dev %s parent %s bfifo limit %s".formatted(device, id, queue(ceilMbit)));
   }
 
   private static void addClass(
       List<String> lines, String device, String parent, String id, long kbit, double ceilMbit) {
     lines.add(
-        "class add dev %s parent %s classid %s htb rate %dkbit ceil %smbit burst %d cburst %d quantum %d"
+        "class add dev %s parent %s classid %s htb rate %skbit ceil %smbit burst %s cburst %s quantum %s"
             .formatted(
                 device,
                 parent,

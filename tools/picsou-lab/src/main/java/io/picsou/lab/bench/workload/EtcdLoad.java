@@ -163,13 +163,13 @@ public final class EtcdLoad implements AutoCloseable {
     thread.join(TimeUnit.SECONDS.toMillis(STOP_TIMEOUT_SECONDS));
     if (thread.isAlive()) {
       throw new IOException(
-          "etcd has not accepted all updates %d s after they were due"
+          "etcd has not accepted all updates %s s after they were due"
               .formatted(STOP_TIMEOUT_SECONDS));
     }
     int all = maxInFlight * clusters.size();
     if (!permits.tryAcquire(all, STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
       throw new IOException(
-          "etcd has not answered an update for %d s".formatted(STOP_TIMEOUT_SECONDS));
+          "etcd has not answered an update for %s s".formatted(STOP_TIMEOUT_SECONDS));
     }
     permits.release(all);
     checkFailure();

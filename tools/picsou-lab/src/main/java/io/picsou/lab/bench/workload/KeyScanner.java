@@ -8,6 +8,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import java.util.function.Predicate;
 
@@ -95,7 +96,7 @@ public final class KeyScanner {
       right = order >= 0 ? found.next() : right;
     }
     if (count > MAX_DESCRIBED) {
-      descriptions.add("%,d keys differ in all".formatted(count));
+      descriptions.add(String.format(Locale.ROOT, "%,d keys differ in all", count));
     }
     return descriptions;
   }

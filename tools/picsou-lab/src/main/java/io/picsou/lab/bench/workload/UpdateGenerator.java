@@ -5,6 +5,7 @@ import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import java.nio.ByteBuffer;
+import java.util.Locale;
 
 /**
  * Generates the writes to the etcd clusters. Update n = 1, 2, 3 … is a transaction that puts one
@@ -50,7 +51,9 @@ public final class UpdateGenerator {
 
   /** Returns the transaction of update n for one cluster. */
   TxnRequest of(int cluster, long n) {
-    ByteString key = ByteString.copyFromUtf8("bench/%010d".formatted(shared ? n % SHARED_KEYS : n));
+    ByteString key =
+        ByteString.copyFromUtf8(
+            String.format(Locale.ROOT, "bench/%010d", shared ? n % SHARED_KEYS : n));
     ByteString value = value(cluster, n);
     RequestOp put = EtcdClient.put(key, value);
     if (!shared) {

@@ -44,7 +44,7 @@ final class DemoScenario {
   /** Starts both sites, and returns when B is a healthy standby of A. */
   void startPair() throws IOException, InterruptedException {
     step(
-        "Start the sites A and B. Each has %d etcd members, a Kafka broker and %<d Connect workers."
+        "Start the sites A and B. Each has %s etcd members, a Kafka broker and %<s Connect workers."
             .formatted(DemoSite.REPLICAS));
     out.accept(
         "# Picsou's connectors run in those workers. They carry each etcd write through Kafka to the other site.");
@@ -88,7 +88,7 @@ final class DemoScenario {
     awaitCopy(LOCK);
     shell.show(AT_B + "get " + LOCK + " --print-value-only");
 
-    step("Kill a Connect worker of A, and keep writing for %d s.".formatted(WRITING.toSeconds()));
+    step("Kill a Connect worker of A, and keep writing for %s s.".formatted(WRITING.toSeconds()));
     sandbox.a.workers.requireAlive();
     kill(List.of(sandbox.a.workers.process(0).pid()));
     measurePause();
@@ -121,10 +121,10 @@ final class DemoScenario {
     String listing = AT_B + "get --prefix " + Sandbox.PREFIX;
     out.accept("$ " + listing + "    # the output is omitted");
     verifyKeys(written, shell.run(listing).orThrow());
-    out.accept("# The %d keys and their values are those written to A.".formatted(written.size()));
+    out.accept("# The %s keys and their values are those written to A.".formatted(written.size()));
     verifyLease();
     out.accept("");
-    out.accept("OK: B is the primary, with all %d keys and the lease.".formatted(written.size()));
+    out.accept("OK: B is the primary, with all %s keys and the lease.".formatted(written.size()));
   }
 
   private void measurePause() throws IOException, InterruptedException {
@@ -174,7 +174,8 @@ final class DemoScenario {
       throw new IOException(LOCK + " has no lease in B.");
     }
     out.accept("# The new lease ID comes from: " + AT_B + "get " + LOCK + " -w fields");
-    List<String> lines = shell.show(AT_B + "lease timetolive %016x --keys".formatted(lease));
+    List<String> lines =
+        shell.show(AT_B + String.format(Locale.ROOT, "lease timetolive %016x --keys", lease));
     if (Long.parseLong(find("TTL\\((\\d+)s\\)", lines)) != TTL_SECONDS) {
       throw new IOException("The lease of " + LOCK + " has another TTL in B than it had in A.");
     }
@@ -192,7 +193,7 @@ final class DemoScenario {
       out.accept("$ " + STATUS);
       shell.run(STATUS).lines().forEach(out);
       throw new IOException(
-          "The value of %s has not reached B after %d s.".formatted(key, TIMEOUT.toSeconds()));
+          "The value of %s has not reached B after %s s.".formatted(key, TIMEOUT.toSeconds()));
     }
   }
 

@@ -77,7 +77,7 @@ public final class EtcdDemo {
         }
         if (!staying
             && Duration.ofNanos(System.nanoTime() - start).compareTo(options.limit()) > 0) {
-          return "The demo has not finished after %d s. On a slow machine, raise --limit."
+          return "The demo has not finished after %s s. On a slow machine, raise --limit."
               .formatted(options.limit().toSeconds());
         }
         thread.join(POLL_MILLIS);

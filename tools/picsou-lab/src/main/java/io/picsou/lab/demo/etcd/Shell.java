@@ -34,7 +34,7 @@ final class Shell implements AutoCloseable {
     List<String> orThrow() throws IOException {
       if (exitCode != 0) {
         throw new IOException(
-            "'%s' exited with code %d:%n%s".formatted(command, exitCode, String.join("\n", lines)));
+            "'%s' exited with code %s:%n%s".formatted(command, exitCode, String.join("\n", lines)));
       }
       return lines;
     }
@@ -62,7 +62,7 @@ final class Shell implements AutoCloseable {
     out.accept("$ " + command);
     Result result = run(command, observer.andThen(this::print));
     if (result.exitCode() != 0) {
-      throw new IOException("'%s' exited with code %d.".formatted(command, result.exitCode()));
+      throw new IOException("'%s' exited with code %s.".formatted(command, result.exitCode()));
     }
     return result.lines();
   }

@@ -52,7 +52,7 @@ class EthernetQueueTest {
     assertThat(frame.remaining()).isEqualTo(bytes);
     for (int i = 0; i < bytes; i++) {
       if (frame.get() != (byte) (bytes + i)) {
-        throw new AssertionError("byte %d of a frame of %d bytes".formatted(i, bytes));
+        throw new AssertionError("byte %s of a frame of %s bytes".formatted(i, bytes));
       }
     }
   }
