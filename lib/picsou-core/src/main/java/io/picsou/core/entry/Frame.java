@@ -193,6 +193,30 @@ public final class Frame {
     return part(from, to, start, end);
   }
 
+  /** Returns the size of the memory that this frame keeps alive, which slices share. */
+  public int backingBytes() {
+    return bytes.hasArray() ? bytes.array().length : bytes.limit();
+  }
+
+  /** Returns whether this frame and another one keep the same memory alive. */
+  @SuppressWarnings("ReferenceEquality") // The frames must share one array.
+  public boolean sharesMemoryWith(Frame other) {
+    return bytes.hasArray() && other.bytes.hasArray() && bytes.array() == other.bytes.array();
+  }
+
+  /**
+   * Returns the same entries in at most twice their size of memory, which may need a copy. A buffer
+   * that is bounded by {@link #sizeBytes} calls this for slices. Otherwise a peer could make it
+   * keep a frame of 64 MiB alive for each small entry.
+   */
+  public Frame trimmed() {
+    if (backingBytes() / 2 <= sizeBytes()) {
+      return this;
+    }
+    ByteBuffer copy = ByteBuffer.allocate(sizeBytes()).put(sharedBytes()).flip();
+    return new Frame(first, count, entrySize, digest, copy);
+  }
+
   /** A function of an entry's sequence number and size. */
   @FunctionalInterface
   public interface OfEntry {
@@ -257,11 +281,8 @@ public final class Frame {
   }
 
   /** Returns whether another frame's bytes directly follow this frame's bytes in the same array. */
-  @SuppressWarnings("ReferenceEquality") // The frames must share one array.
   public boolean adjoins(Frame next) {
-    return bytes.hasArray()
-        && next.bytes.hasArray()
-        && bytes.array() == next.bytes.array()
+    return sharesMemoryWith(next)
         && bytes.arrayOffset() + bytes.limit() == next.bytes.arrayOffset();
   }
 

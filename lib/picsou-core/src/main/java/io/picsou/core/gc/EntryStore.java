@@ -13,6 +13,8 @@ import java.util.TreeMap;
 /**
  * The entries that a receiver holds in memory. Entries that wait for delivery are bounded by the
  * receive window. Delivered entries that peers may still need are bounded by the retention buffer.
+ * Stored frames are {@linkplain Frame#trimmed trimmed}, so they keep at most twice that memory
+ * alive.
  *
  * <p>No two stored frames overlap, and {@code delivered() <= held() <= arrived() <= highest()}
  * always holds. Not thread-safe.
@@ -86,7 +88,7 @@ public final class EntryStore {
     if (!isNext && waitingBytes + part.sizeBytes() > capacityFor(part)) {
       return false;
     }
-    waiting.put(part.first(), part);
+    waiting.put(part.first(), part.trimmed());
     origins.put(part.first(), from);
     entryBytes = part.sizeBytes() / part.count();
     if (recentBytes > windowBytes) {
@@ -152,7 +154,7 @@ public final class EntryStore {
     waitingBytes -= next.sizeBytes();
     // The rest of a partly vouched frame keeps waiting.
     putWaiting(next, last + 1, next.last(), origin);
-    Frame vouched = next.slice(next.first(), last);
+    Frame vouched = next.slice(next.first(), last).trimmed();
     delivered = last;
     retained.put(vouched.first(), vouched);
     retainedBytes += vouched.sizeBytes();
@@ -208,7 +210,7 @@ public final class EntryStore {
 
   private void putWaiting(Frame frame, long from, long to, Peer origin) {
     if (from <= to) {
-      Frame part = frame.slice(from, to);
+      Frame part = frame.slice(from, to).trimmed();
       waiting.put(from, part);
       origins.put(from, origin);
       waitingBytes += part.sizeBytes();

@@ -14,6 +14,16 @@ public final class Messages {
     return message instanceof Message.Forward forward ? forward.frame() : null;
   }
 
+  /** Returns a message whose entries are {@linkplain Frame#trimmed trimmed}. */
+  public static Message trimmed(Message message) {
+    if (message instanceof Message.Data data) {
+      return new Message.Data(data.frame().trimmed(), data.resend(), data.quacked());
+    }
+    return message instanceof Message.Forward forward
+        ? new Message.Forward(forward.frame().trimmed(), forward.ack())
+        : message;
+  }
+
   /** Returns whether a message carries entries. Control messages overtake these in every queue. */
   public static boolean hasEntries(Message message) {
     return frame(message) != null;

@@ -36,6 +36,38 @@ class EntryStoreTest {
     assertThat(store.held()).isEqualTo(ENTRIES / 2);
   }
 
+  /** A Byzantine peer could send a large frame for each entry that the receiver lacks. */
+  @Test
+  void aSmallPartDoesNotKeepItsLargeFrameAlive() {
+    store.add(largeFrame().slice(1, 1), null);
+
+    assertThat(store.find(1).backingBytes()).isEqualTo(ENTRY);
+  }
+
+  /** Or it could forge all entries of a large frame except the first and the last. */
+  @Test
+  void theRemainsOfADroppedFrameDoNotKeepItAlive() {
+    store.setVouchedUpTo(1);
+    store.add(largeFrame(), null);
+
+    assertThat(store.deliver().backingBytes()).isEqualTo(ENTRY);
+    store.drop(2, ENTRIES - 1);
+    assertThat(store.find(ENTRIES).backingBytes()).isEqualTo(ENTRY);
+  }
+
+  @Test
+  void aWholeFrameIsDeliveredWithoutACopy() {
+    Frame frame = largeFrame();
+    store.add(frame, null);
+
+    assertThat(store.deliver()).isSameAs(frame);
+  }
+
+  private static Frame largeFrame() {
+    return Frame.of(
+        LongStream.rangeClosed(1, ENTRIES).mapToObj(each -> Entry.of(each, new byte[76])).toList());
+  }
+
   /** A receiver that lags slightly must not drop the entries that are in flight. */
   @Test
   void entriesWithinTheWindowFitAfterAGap() {

@@ -1,9 +1,11 @@
 package io.picsou.transport.peer;
 
+import io.picsou.core.entry.Frame;
 import io.picsou.core.pace.BatchLimit;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Epochs;
 import io.picsou.core.protocol.Message;
+import io.picsou.core.protocol.Messages;
 import io.picsou.transport.BatchOptions;
 import io.picsou.transport.Wire;
 import io.picsou.transport.codec.AckEncoder;
@@ -33,6 +35,9 @@ final class Outbox {
    */
   static final int MAX_VOUCHES = 1 << 10;
 
+  /** Queued slices may keep blocks of this multiple of the guaranteed capacity alive. */
+  static final int SHARED_MEMORY_FACTOR = 2;
+
   private final BatchOptions options;
   private final BatchLimit batchLimit;
   private final OutboxPool pool;
@@ -45,6 +50,9 @@ final class Outbox {
   private Epochs epochs = new Epochs(0, 0);
   private long entryBytes;
   private long dropped;
+
+  /** The size of the blocks of all frames that were added since the queue was empty. */
+  private long sharedBytes;
 
   Outbox(BatchOptions options, OutboxPool pool, AckEncoder acks) {
     this.options = options;
@@ -156,9 +164,23 @@ final class Outbox {
       dropped++;
       return;
     }
-    entries.add(message);
+    entries.add(mayShareMemory(Messages.frame(message)) ? message : Messages.trimmed(message));
     entryBytes += bytes;
     pool.use(bytes);
+  }
+
+  /**
+   * Counts the memory that a frame keeps alive, and returns whether the queue has room for that. A
+   * frame is usually a slice of a larger block. A fast connection takes it at once, without a copy.
+   * A peer that stops reading must not keep a whole block alive for each entry that it requests.
+   */
+  private boolean mayShareMemory(Frame frame) {
+    if (entries.isEmpty()) {
+      sharedBytes = frame.backingBytes();
+    } else if (!frame.sharesMemoryWith(Messages.frame(entries.peekLast()))) {
+      sharedBytes += frame.backingBytes();
+    }
+    return sharedBytes <= SHARED_MEMORY_FACTOR * options.queueBytes();
   }
 
   private void takeEntries(List<Message> messages, int maxBytes) {

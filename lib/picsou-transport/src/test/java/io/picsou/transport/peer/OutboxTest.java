@@ -2,16 +2,19 @@ package io.picsou.transport.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Ack;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Epochs;
 import io.picsou.core.protocol.Message;
+import io.picsou.core.protocol.Messages;
 import io.picsou.core.protocol.Peer;
 import io.picsou.transport.BatchOptions;
 import io.picsou.transport.Loopback;
 import io.picsou.transport.codec.AckEncoder;
 import io.picsou.transport.codec.BatchCodec;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -65,6 +68,30 @@ class OutboxTest {
     fast.onSent(3_100_000, 3_100_000, 0);
     assertThat(fast.next(0).getMessagesCount()).isEqualTo(10);
     assertThat(fast.next(60_000_000_000L).getMessagesCount()).as("after a pause").isEqualTo(2);
+  }
+
+  /** A Byzantine peer could request one entry of each block, and never read them. */
+  @Test
+  void slicesAreCopiedOnceTheyKeepTooMuchMemoryAlive() {
+    Outbox stalled = new Outbox(BatchOptions.defaults(), pool, new AckEncoder());
+    List<Frame> blocks = new ArrayList<>();
+    for (long first = 1; first < 200; first += 10) {
+      Frame block = Loopback.run(first, first + 9, 100_000);
+      blocks.add(block);
+      Message data = new Message.Data(block.slice(first, first), false, 0);
+      stalled.add(new Envelope(Peer.receiver(0), new Epochs(0, 0), data));
+    }
+
+    long sharedBytes = 0;
+    for (int sent = 0; !stalled.isEmpty(); ) {
+      for (Message message : BatchCodec.decode(stalled.next(0)).messages()) {
+        Frame block = blocks.get(sent++);
+        assertThat(Messages.frame(message).first()).isEqualTo(block.first());
+        sharedBytes += Messages.frame(message).sharesMemoryWith(block) ? block.sizeBytes() : 0;
+      }
+    }
+    long limit = Outbox.SHARED_MEMORY_FACTOR * stalled.capacityBytes();
+    assertThat(sharedBytes).isBetween(limit / 2, limit);
   }
 
   @Test
