@@ -13,6 +13,7 @@ import io.picsou.cli.shim.ShimCommand;
 import io.picsou.cli.status.StatusCommand;
 import io.picsou.common.connect.PluginVersion;
 import java.io.PrintWriter;
+import java.util.List;
 import java.util.ServiceLoader;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
@@ -27,16 +28,6 @@ import picocli.CommandLine.ScopeType;
     versionProvider = Picsou.Version.class,
     scope = ScopeType.INHERIT,
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {
-      MirrorCommand.class,
-      ConnectCommand.class,
-      PromoteCommand.class,
-      RescueCommand.class,
-      RunCommand.class,
-      StatusCommand.class,
-      LogCommand.class,
-      ShimCommand.class
-    },
     exitCodeListHeading = "%nExit codes:%n",
     exitCodeList = {
       "0:success",
@@ -44,6 +35,17 @@ import picocli.CommandLine.ScopeType;
       "2:invalid usage or configuration"
     })
 public final class Picsou {
+  private static final List<Class<?>> COMMANDS =
+      List.of(
+          MirrorCommand.class,
+          ConnectCommand.class,
+          PromoteCommand.class,
+          RescueCommand.class,
+          RunCommand.class,
+          StatusCommand.class,
+          LogCommand.class,
+          ShimCommand.class);
+
   private static final String LOG_LEVEL = "org.slf4j.simpleLogger.defaultLogLevel";
 
   /**
@@ -71,7 +73,7 @@ public final class Picsou {
   public static void main(String[] args) {
     StandardOutput.install();
     PrintWriter out = new PrintWriter(System.out, true, UTF_8);
-    int exitCode = commandLine().setOut(out).execute(args);
+    int exitCode = commandLine(args.length == 0 ? "" : args[0]).setOut(out).execute(args);
     out.flush();
     System.exit(StandardOutput.exitCode(exitCode));
   }
@@ -81,10 +83,26 @@ public final class Picsou {
    * class path.
    */
   public static CommandLine commandLine() {
+    return commandLine("");
+  }
+
+  /**
+   * If the first argument names one of the own subcommands, the others are left out, because
+   * building all of them would take most of a short command's time.
+   */
+  private static CommandLine commandLine(String firstArgument) {
     Picsou picsou = new Picsou();
     CommandLine all = new CommandLine(picsou);
+    List<Class<?>> named =
+        COMMANDS.stream()
+            .filter(each -> each.getAnnotation(Command.class).name().equals(firstArgument))
+            .toList();
+    (named.isEmpty() ? COMMANDS : named).forEach(all::addSubcommand);
     for (MoreCommands module : ServiceLoader.load(MoreCommands.class)) {
-      module.addTo(all);
+      module.addSubcommands(all.getSubcommands());
+      if (named.isEmpty()) {
+        module.addCommands(all);
+      }
     }
     return all.setExecutionStrategy(
             parsed -> {

@@ -97,7 +97,8 @@ final class CatCommand implements Callable<Integer> {
       if (entry.sequence() > to) {
         return false;
       }
-      out.println(form.apply(entry));
+      // Unlike println, this does not flush each line.
+      out.append(form.apply(entry)).append(System.lineSeparator());
     }
     return frame.last() < to && !out.checkError();
   }

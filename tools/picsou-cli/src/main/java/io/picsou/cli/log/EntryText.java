@@ -7,13 +7,12 @@ import com.fasterxml.jackson.databind.node.ArrayNode;
 import com.fasterxml.jackson.databind.node.NullNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.node.TextNode;
+import com.google.common.base.Utf8;
 import com.google.protobuf.ByteString;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Header;
 import io.picsou.etcd.replication.read.DecodedEntry;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
@@ -34,13 +33,27 @@ final class EntryText {
     if (bytes == null) {
       return NONE;
     }
-    String text = text(bytes);
-    boolean plain =
-        text != null
-            && !text.equals(NONE)
-            && !text.startsWith(BASE64)
-            && text.chars().noneMatch(EntryText::breaksLines);
+    String text =
+        isPrintableAscii(bytes)
+            ? new String(bytes, StandardCharsets.ISO_8859_1)
+            : singleLine(bytes);
+    boolean plain = text != null && !text.equals(NONE) && !text.startsWith(BASE64);
     return plain ? text : BASE64 + Base64.getEncoder().encodeToString(bytes);
+  }
+
+  /** Most values pass this test, which is much faster than decoding and classifying characters. */
+  private static boolean isPrintableAscii(byte[] bytes) {
+    for (byte each : bytes) {
+      if (each < ' ' || each > '~') {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  private static String singleLine(byte[] bytes) {
+    String text = text(bytes);
+    return text == null || text.chars().anyMatch(EntryText::breaksLines) ? null : text;
   }
 
   private static boolean breaksLines(int character) {
@@ -106,10 +119,6 @@ final class EntryText {
 
   /** Decodes UTF-8, or returns null if the bytes are not valid. */
   private static String text(byte[] bytes) {
-    try {
-      return StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-    } catch (CharacterCodingException e) {
-      return null;
-    }
+    return Utf8.isWellFormed(bytes) ? new String(bytes, StandardCharsets.UTF_8) : null;
   }
 }
