@@ -109,12 +109,14 @@ final class ReadmeResults {
   private void mirrorMaker() throws IOException {
     RawResult result = read("mirrormaker");
     row(
-        "[Throughput through Connect](%s#mirrormaker-2) on loopback, with one replica and entries of 1 kB",
-        result.numberAfter("PICSOU"),
+        "[Throughput through Connect](%s#mirrormaker-2) on loopback, with one replica, packed topics and entries of 1 kB",
+        result.numberAfter("PACKED"),
         result.numberAfter("MIRRORMAKER"),
         RATE,
-        "with MirrorMaker 2. With `records.packed=true`, Picsou reaches %s."
-            .formatted(twoDigits(result.numberAfter("PACKED"))));
+        "with MirrorMaker 2 on plain records. It reaches %s if it copies Picsou's packed records, and Picsou reaches %s on plain ones."
+            .formatted(
+                twoDigits(result.numberAfter("MIRRORMAKER_PACKED")),
+                twoDigits(result.numberAfter("PICSOU"))));
   }
 
   private void fileLink() throws IOException {

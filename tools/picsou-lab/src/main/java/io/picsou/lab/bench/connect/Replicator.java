@@ -6,17 +6,16 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/**
- * A system that replicates a log, and the connectors that it needs from topic to topic. The source
- * topic always has one entry in each record.
- */
+/** A system that replicates a log, and the connectors that it needs from topic to topic. */
 public enum Replicator {
-  /** A Picsou link whose receivers pack many entries into each record of the target topic. */
+  /** A Picsou link whose topics both have many entries in each record, as in the quick start. */
   PACKED,
-  /** A Picsou link. */
+  /** A Picsou link whose topics have one entry in each record. */
   PICSOU,
   /** MirrorMaker 2 with one partition, which keeps the log in order. */
   MIRRORMAKER,
+  /** The same, copying the records of a packed topic. */
+  MIRRORMAKER_PACKED,
   /**
    * MirrorMaker 2 with a partition for each pair of a broker and a worker, and so without order.
    */
@@ -67,7 +66,16 @@ public enum Replicator {
   record Endpoints(String sourceBootstrap, String targetBootstrap, String listen, String places) {}
 
   boolean isMirrorMaker() {
-    return this == MIRRORMAKER || this == MIRRORMAKER_UNORDERED;
+    return this == MIRRORMAKER || this == MIRRORMAKER_PACKED || this == MIRRORMAKER_UNORDERED;
+  }
+
+  boolean isPacked() {
+    return this == PACKED || this == MIRRORMAKER_PACKED;
+  }
+
+  /** Returns whether each partition has the whole log, with Picsou's headers. */
+  boolean hasPicsouRecords() {
+    return !isMirrorMaker() || isPacked();
   }
 
   /** Returns the name of the target topic. MirrorMaker 2 chooses it itself. */
@@ -82,7 +90,7 @@ public enum Replicator {
   int partitions(Topology topology) {
     return switch (this) {
       case PACKED, PICSOU -> topology.workers();
-      case MIRRORMAKER -> 1;
+      case MIRRORMAKER, MIRRORMAKER_PACKED -> 1;
       case MIRRORMAKER_UNORDERED -> topology.sourceBrokers() * topology.workers();
       case MAKE_MIRROR -> throw new IllegalStateException(this + " has no topics");
     };
@@ -116,7 +124,8 @@ public enum Replicator {
     settings.put("source.cluster.bootstrap.servers", endpoints.sourceBootstrap());
     settings.put("target.cluster.bootstrap.servers", endpoints.targetBootstrap());
     settings.put("topics", topic);
-    settings.put("tasks.max", Integer.toString(this == MIRRORMAKER ? 1 : topology.workers()));
+    settings.put(
+        "tasks.max", Integer.toString(this == MIRRORMAKER_UNORDERED ? topology.workers() : 1));
     // By default, the offset syncs would cross back to the source cluster.
     settings.put("offset-syncs.topic.location", "target");
     // On a slow link, one fetch may take longer than the default of 30 s.
@@ -143,7 +152,7 @@ public enum Replicator {
     settings.put("connector.class", "io.picsou.connect.source.PicsouSourceConnector");
     settings.put("topic", target(topic));
     settings.put("picsou.listen", endpoints.listen());
-    settings.put("records.packed", Boolean.toString(this == PACKED));
+    settings.put("records.packed", Boolean.toString(isPacked()));
     PRODUCER.forEach((name, value) -> settings.put("producer.override." + name, value));
     return settings;
   }

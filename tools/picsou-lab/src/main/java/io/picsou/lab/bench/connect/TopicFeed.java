@@ -2,10 +2,15 @@ package io.picsou.lab.bench.connect;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.EntryHeaders;
+import io.picsou.core.entry.Frame;
 import io.picsou.lab.bench.workload.Payloads;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
@@ -46,11 +51,16 @@ final class TopicFeed implements AutoCloseable {
   /** Long enough to fill every batch of a backlog. */
   private static final int BACKLOG_LINGER_MILLIS = 1_000;
 
+  /** The size of the records of a source with {@code records.packed=true}. */
+  private static final int PACKED_BYTES = 512_000;
+
   private final Replicator system;
   private final String topic;
   private final int partitions;
   private final Payloads payloads;
   private final Producer<byte[], byte[]> producer;
+  private final List<Entry> unpacked = new ArrayList<>();
+  private long unpackedBytes;
   private long sequence;
   private volatile Exception failure;
 
@@ -139,6 +149,7 @@ final class TopicFeed implements AutoCloseable {
       TimeUnit.NANOSECONDS.sleep(due - System.nanoTime());
       times.put(sequence + 1, System.currentTimeMillis());
       sendEntry((int) (i % partitions));
+      pack();
     }
     flush();
     return times;
@@ -151,17 +162,40 @@ final class TopicFeed implements AutoCloseable {
    */
   private int sendEntry(int partition) {
     byte[] payload = payloads.of(++sequence);
-    if (system.isMirrorMaker()) {
+    if (system.isPacked()) {
+      Entry entry = Entry.of(sequence, payload);
+      if (unpackedBytes + EntryCodec.encodedBytes(entry) > PACKED_BYTES) {
+        pack();
+      }
+      unpacked.add(entry);
+      unpackedBytes += EntryCodec.encodedBytes(entry);
+    } else if (system.isMirrorMaker()) {
       sendRecord(new ProducerRecord<>(topic, partition, null, payload));
-      return payload.length;
+    } else {
+      sendToAllPartitions(payload, EntryHeaders.SEQUENCE, sequence);
     }
+    return payload.length;
+  }
+
+  /** Writes the collected entries as one record. */
+  private void pack() {
+    if (!unpacked.isEmpty()) {
+      Frame frame = Frame.of(unpacked);
+      byte[] value = new byte[frame.sizeBytes()];
+      frame.bytes().get(value);
+      sendToAllPartitions(value, EntryHeaders.FRAME, frame.last());
+      unpacked.clear();
+      unpackedBytes = 0;
+    }
+  }
+
+  private void sendToAllPartitions(byte[] value, String header, long last) {
     for (int replica = 0; replica < partitions; replica++) {
-      ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(topic, replica, null, payload);
-      record.headers().add(EntryHeaders.SEQUENCE, Long.toString(sequence).getBytes(UTF_8));
+      ProducerRecord<byte[], byte[]> record = new ProducerRecord<>(topic, replica, null, value);
+      record.headers().add(header, Long.toString(last).getBytes(UTF_8));
       record.headers().add(EntryHeaders.RSM, LOG.getBytes(UTF_8));
       sendRecord(record);
     }
-    return payload.length;
   }
 
   private void sendRecord(ProducerRecord<byte[], byte[]> record) {
@@ -176,6 +210,7 @@ final class TopicFeed implements AutoCloseable {
   }
 
   private void flush() throws IOException {
+    pack();
     producer.flush();
     if (failure != null) {
       throw new IOException("topic " + topic + " could not be filled", failure);

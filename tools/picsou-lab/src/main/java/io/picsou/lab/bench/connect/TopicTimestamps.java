@@ -31,8 +31,8 @@ final class TopicTimestamps implements AutoCloseable {
   private final boolean packed;
 
   TopicTimestamps(Replicator system, String bootstrap, String topic, int partitionCount) {
-    this.copies = !system.isMirrorMaker();
-    this.packed = system == Replicator.PACKED;
+    this.copies = system.hasPicsouRecords();
+    this.packed = system.isPacked();
     // The consumer prefetches at the end of a partition, which delays its next request.
     Map<String, Object> settings =
         Map.of(

@@ -4,8 +4,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.core.entry.Frame;
 import io.picsou.lab.bench.workload.Payloads;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.concurrent.Future;
 import org.apache.kafka.clients.producer.Callback;
 import org.apache.kafka.clients.producer.MockProducer;
@@ -59,6 +61,20 @@ class TopicFeedTest {
       feed.send(ENTRIES);
     }
     assertThat(broker.history()).hasSize(ENTRIES);
+  }
+
+  @Test
+  void aPackedTopicHasAllEntriesInFewRecords() throws IOException {
+    MockProducer<byte[], byte[]> broker =
+        new MockProducer<>(true, new ByteArraySerializer(), new ByteArraySerializer());
+    try (TopicFeed feed =
+        new TopicFeed(Replicator.MIRRORMAKER_PACKED, broker, "topic", 1, Payloads.random(1_000))) {
+      feed.send(1_200);
+    }
+
+    assertThat(broker.history())
+        .map(record -> Frame.verified(ByteBuffer.wrap(record.value())).last())
+        .containsExactly(500L, 1_000L, 1_200L);
   }
 
   @Test
