@@ -1,8 +1,10 @@
 package io.picsou.runner;
 
+import io.picsou.core.entry.Frame;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.record.TimestampType;
+import org.apache.kafka.connect.connector.ConnectRecord;
 import org.apache.kafka.connect.sink.SinkRecord;
 import org.apache.kafka.connect.source.SourceRecord;
 
@@ -40,9 +42,9 @@ record Batch(
   }
 
   /** Estimates the size of records in memory. */
-  static long bytes(List<SourceRecord> records) {
+  static long bytes(List<? extends ConnectRecord<?>> records) {
     long bytes = 0;
-    for (SourceRecord record : records) {
+    for (ConnectRecord<?> record : records) {
       bytes += RECORD_OVERHEAD + bytes(record.key()) + bytes(record.value());
     }
     return bytes;
@@ -51,6 +53,9 @@ record Batch(
   private static long bytes(Object value) {
     if (value instanceof byte[] array) {
       return array.length;
+    }
+    if (value instanceof Frame frame) {
+      return frame.sizeBytes();
     }
     return value instanceof CharSequence text ? text.length() : 0;
   }

@@ -24,6 +24,6 @@ public record PipelineOptions(
   /** The defaults, with offsets in the given file. */
   public static PipelineOptions of(Path offsets) {
     return new PipelineOptions(
-        offsets, Duration.ofMillis(50), 32L << 20, 1 << 18, Duration.ofSeconds(20));
+        offsets, Duration.ofMillis(50), 48L << 20, 1 << 18, Duration.ofSeconds(20));
   }
 }

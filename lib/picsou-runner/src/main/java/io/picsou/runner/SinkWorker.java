@@ -25,8 +25,11 @@ final class SinkWorker extends Worker {
   /** The pause between two empty batches, and the longest wait for records. */
   private static final Duration IDLE = Duration.ofMillis(100);
 
-  /** The shortest pause between two {@code preCommit} calls, when a topic is full. */
+  /** The shortest pause between two {@code preCommit} calls under a backlog. */
   private static final Duration MIN_COMMIT_INTERVAL = Duration.ofMillis(5);
+
+  /** So many bytes are worth a commit of their own, because they occupy the link's window. */
+  private static final long COMMIT_BYTES = 4 << 20;
 
   private final SinkTask task;
   private final Map<String, String> taskSettings;
@@ -38,6 +41,7 @@ final class SinkWorker extends Worker {
   private final RetryBackoff commitRetries;
   private SinkContext context;
   private long lastCommit;
+  private long uncommittedBytes;
   private final AtomicLong confirmed = new AtomicLong();
   private final AtomicLong confirmedEntries = new AtomicLong();
   private final AtomicLong put = new AtomicLong();
@@ -178,6 +182,7 @@ final class SinkWorker extends Worker {
       Subscription subscription =
           subscriptions.get(new TopicPartition(last.topic(), last.kafkaPartition()));
       subscription.seek(last.kafkaOffset() + 1);
+      uncommittedBytes += Batch.bytes(records);
       put.addAndGet(subscription.topic().count(records));
     }
     return !records.isEmpty();
@@ -189,13 +194,15 @@ final class SinkWorker extends Worker {
       return true;
     }
     return since >= MIN_COMMIT_INTERVAL.toNanos()
-        && subscriptions.values().stream().anyMatch(s -> s.topic().full());
+        && (uncommittedBytes >= COMMIT_BYTES
+            || subscriptions.values().stream().anyMatch(s -> s.topic().full()));
   }
 
   private void commit() {
     Map<TopicPartition, OffsetAndMetadata> current = new HashMap<>();
     subscriptions.forEach((tp, s) -> current.put(tp, s.topic().position(s.position())));
     lastCommit = System.nanoTime();
+    uncommittedBytes = 0;
     Map<TopicPartition, OffsetAndMetadata> safe;
     try {
       safe = task.preCommit(current);

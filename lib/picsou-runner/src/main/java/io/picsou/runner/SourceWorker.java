@@ -75,13 +75,18 @@ final class SourceWorker extends Worker implements Replay.Source {
   }
 
   /**
-   * Lets the task pack its entries, unless its configuration says whether it does. Call this before
-   * the worker starts.
+   * Lets the task pass whole frames to Picsou's sinks, unless its configuration says whether it
+   * packs entries. Call this before the worker starts.
    *
    * @return whether this call has enabled packing
    */
   boolean packUnlessConfigured() {
-    return canPack && taskSettings.putIfAbsent(RecordSettings.PACKED, "true") == null;
+    if (!canPack || taskSettings.containsKey(RecordSettings.PACKED)) {
+      return false;
+    }
+    taskSettings.put(RecordSettings.PACKED, "true");
+    taskSettings.put(TaskHost.PASSES_FRAMES, "true");
+    return true;
   }
 
   @Override
@@ -225,6 +230,7 @@ final class SourceWorker extends Worker implements Replay.Source {
     // A packed record could reach into those that the topic still holds.
     Map<String, String> settings = new HashMap<>(taskSettings);
     settings.replace(RecordSettings.PACKED, "false");
+    settings.remove(TaskHost.PASSES_FRAMES);
     try {
       SourceTask second = task.getClass().getDeclaredConstructor().newInstance();
       second.initialize(new ReplayContext(position, settings));

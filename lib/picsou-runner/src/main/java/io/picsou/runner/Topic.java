@@ -2,6 +2,7 @@ package io.picsou.runner;
 
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.EntryHeaders;
+import io.picsou.core.entry.Frame;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -216,6 +217,9 @@ final class Topic {
   }
 
   private static long entries(ConnectRecord<?> record) {
+    if (record.value() instanceof Frame frame) {
+      return frame.count();
+    }
     Header last = record.headers().lastWithName(EntryHeaders.FRAME);
     if (last == null) {
       return 1;

@@ -8,7 +8,7 @@ import java.time.Duration;
  * How the messages to one peer are batched and bounded.
  *
  * @param batchBytes the maximum size of the entries in a batch; a larger entry is sent in its own
- *     batch. Unless it is below the default, a fast connection raises it to at most 2.5 MiB
+ *     batch. Unless it is below the default, a fast connection raises it to at most 4.5 MiB
  * @param linger how long a busy endpoint collects messages before it processes them and sends
  *     again; with zero it processes them at once, in smaller batches. The time is scaled up if the
  *     endpoint has many peers, or the process has many endpoints per CPU

@@ -80,10 +80,7 @@ public record ConnectionOptions(
         other);
   }
 
-  /**
-   * Returns the defaults. Other flow windows (0.5 to 4 MB) and smaller socket buffers are no
-   * faster.
-   */
+  /** Returns the defaults. The flow window holds several of the largest batches. */
   public static ConnectionOptions defaults() {
     return new ConnectionOptions(
         Duration.ofSeconds(5),
@@ -91,7 +88,7 @@ public record ConnectionOptions(
         Duration.ofSeconds(5),
         Duration.ofMillis(100),
         Duration.ofSeconds(5),
-        2 << 20,
+        16 << 20,
         MIN_MESSAGE_BYTES,
         /* compression= */ true,
         0);

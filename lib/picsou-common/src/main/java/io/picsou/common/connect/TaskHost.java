@@ -13,6 +13,12 @@ public final class TaskHost {
   /** It has none of Picsou's prefixes, because it is not a user setting. */
   private static final String EMBEDDED = "task.embedded";
 
+  /**
+   * It is true if only Picsou's sinks in the same process read a source's topic. The value of each
+   * record is then a whole frame, which no task has to copy or verify again.
+   */
+  public static final String PASSES_FRAMES = "task.frames";
+
   private TaskHost() {}
 
   /** Returns the settings for a task that runs without Connect. */

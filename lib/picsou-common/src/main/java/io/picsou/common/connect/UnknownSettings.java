@@ -41,6 +41,7 @@ final class UnknownSettings {
           "tasks.max.enforce",
           "task.class",
           "task.embedded",
+          "task.frames",
           "task.replica",
           "topics",
           "topics.regex",

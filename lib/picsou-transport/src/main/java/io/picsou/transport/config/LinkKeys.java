@@ -335,7 +335,7 @@ public final class LinkKeys {
           .valid(between(1, 64 << 20))
           .documentedAs(
               "Maximum size of a batch of entries to a peer. A larger entry is sent in its own"
-                  + " batch. Unless it is below the default, a fast connection raises it to at most 2.5 MiB.");
+                  + " batch. Unless it is below the default, a fast connection raises it to at most 4.5 MiB.");
       Setting.inPlace(def, LINGER, Type.LONG, defaults.linger().toMillis())
           .valid(between(0, LingerTime.MAX.toMillis()))
           .documentedAs(

@@ -23,7 +23,7 @@ final class LargeHttp2Frames extends ChannelInboundHandlerAdapter {
    * The largest frame that the peer may send; HTTP/2's default is 16 kB. A frame is buffered until
    * it is complete, and no ping can pass it.
    */
-  private static final int FRAME_BYTES = 1 << 19;
+  private static final int FRAME_BYTES = 2 << 20;
 
   /**
    * How many bytes may be queued for the socket. The HTTP/2 encoder writes no more than this at a
@@ -39,7 +39,7 @@ final class LargeHttp2Frames extends ChannelInboundHandlerAdapter {
   private static final int MIN_PIECE_BYTES = 1 << 10;
 
   /** Reads grow up to this size while they fill their buffer. Netty's default is 64 kB. */
-  private static final int READ_BYTES = 1 << 20;
+  private static final int READ_BYTES = 4 << 20;
 
   private LargeHttp2Frames() {}
 

@@ -55,6 +55,9 @@ public final class RecordDecoder {
       return encode(toEntry(record));
     }
     checkRsm(record);
+    if (record.value() instanceof Frame frame) {
+      return frame;
+    }
     byte[] value = bytes(record, "value", record.value());
     try {
       return Frame.verified(ByteBuffer.wrap(value == null ? new byte[0] : value));

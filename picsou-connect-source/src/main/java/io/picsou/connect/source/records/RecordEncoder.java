@@ -1,6 +1,7 @@
 package io.picsou.connect.source.records;
 
 import io.picsou.common.connect.RecordSettings;
+import io.picsou.common.connect.TaskHost;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.EntryHeaders;
@@ -46,6 +47,9 @@ public final class RecordEncoder {
   /** The maximum size of a packed record, or {@link #NOT_PACKED}. */
   private final int packedBytes;
 
+  /** See {@link TaskHost#PASSES_FRAMES}. */
+  private final boolean passesFrames;
+
   private final LogActivity activity = new LogActivity();
 
   /** Each replica's copy of the log is one partition, so its records keep their order. */
@@ -78,6 +82,12 @@ public final class RecordEncoder {
     this.identifiesLog = !RecordSettings.hasTransformations(config.originals());
     this.sourcePartition = OffsetFormat.partition(rsm, replica);
     this.packedBytes = config.getBoolean(RecordSettings.PACKED) ? maxPackedBytes : NOT_PACKED;
+    this.passesFrames = config.originals().containsKey(TaskHost.PASSES_FRAMES);
+  }
+
+  /** Returns whether a frame becomes the value of one record, whatever its size. */
+  public boolean passesFrames() {
+    return passesFrames;
   }
 
   /**
@@ -90,8 +100,9 @@ public final class RecordEncoder {
     activity.add(frame, System.nanoTime());
     boolean packed = packedBytes != NOT_PACKED;
     List<SourceRecord> records = new ArrayList<>(packed ? 1 : frame.count());
-    for (Frame part : packed ? Frames.parts(frame, packedBytes) : List.of(frame)) {
-      if (packed && part.count() > 1) {
+    int maxBytes = passesFrames ? Integer.MAX_VALUE : packedBytes;
+    for (Frame part : packed ? Frames.parts(frame, maxBytes) : List.of(frame)) {
+      if (passesFrames || (packed && part.count() > 1)) {
         records.add(pack(part, offsets.after(part.last(), part.sizeBytes())));
         continue;
       }
@@ -130,7 +141,8 @@ public final class RecordEncoder {
   }
 
   private SourceRecord pack(Frame entries, Map<String, ?> sourceOffset) {
-    return record(null, value(entries), headers(EntryHeaders.FRAME, entries.last()), sourceOffset);
+    Object value = passesFrames ? entries : value(entries);
+    return record(null, value, headers(EntryHeaders.FRAME, entries.last()), sourceOffset);
   }
 
   /**
@@ -156,7 +168,7 @@ public final class RecordEncoder {
   }
 
   private SourceRecord record(
-      byte[] key, byte[] value, ConnectHeaders headers, Map<String, ?> sourceOffset) {
+      byte[] key, Object value, ConnectHeaders headers, Map<String, ?> sourceOffset) {
     return new SourceRecord(
         sourcePartition,
         offsetLink.addTo(sourceOffset),
