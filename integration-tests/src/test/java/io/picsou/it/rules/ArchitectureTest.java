@@ -36,7 +36,7 @@ class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .haveNameMatching(
-            ".*\\.(System|Thread|Instant|Random|Time|ProgressOutput|ConnectCluster|ConnectClient|DrainRequest)")
+            ".*\\.(System|Thread|Instant|Random|Time|Timer|ProgressOutput|ConnectCluster|ConnectClient|DrainRequest)")
         .check(COMMAND);
   }
 

@@ -2,6 +2,7 @@ package io.picsou.baseline.kafka;
 
 import static java.nio.file.StandardCopyOption.ATOMIC_MOVE;
 
+import io.picsou.common.Timer;
 import io.picsou.log.FileOffset;
 import io.picsou.log.ResumableFileReader;
 import io.picsou.rsm.file.FileConfig;
@@ -25,7 +26,6 @@ import java.util.zip.CRC32C;
  * thread-safe.
  */
 final class RotationOffsets {
-  private static final Duration FLUSH_INTERVAL = Duration.ofSeconds(1);
   private static final String SEQUENCE = "seq";
   private static final String POSITION = "position";
   private static final String CHECKSUM = "checksum";
@@ -47,7 +47,7 @@ final class RotationOffsets {
   private Long firstLine;
 
   private boolean topicHasRecords;
-  private long flushNanos = System.nanoTime() - FLUSH_INTERVAL.toNanos();
+  private final Timer nextFlush = Timer.expired(Duration.ofSeconds(1));
 
   RotationOffsets(Path path) {
     this.path = path;
@@ -111,10 +111,9 @@ final class RotationOffsets {
     while (!pending.isEmpty() && pending.peek().after().sequence() <= published) {
       acknowledged = pending.remove();
     }
-    if (!acknowledged.equals(stored)
-        && System.nanoTime() - flushNanos >= FLUSH_INTERVAL.toNanos()) {
+    if (!acknowledged.equals(stored) && nextFlush.isExpired()) {
       flush();
-      flushNanos = System.nanoTime();
+      nextFlush.reset();
     }
   }
 

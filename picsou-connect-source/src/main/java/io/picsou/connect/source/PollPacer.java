@@ -1,7 +1,8 @@
 package io.picsou.connect.source;
 
+import io.picsou.common.Time;
+import io.picsou.common.Timer;
 import java.time.Duration;
-import java.util.function.LongSupplier;
 
 /**
  * Limits the rate of a source task's batches, by telling a poll how long to collect records.
@@ -9,23 +10,22 @@ import java.util.function.LongSupplier;
  */
 final class PollPacer {
   private final Duration minInterval;
-  private final LongSupplier nanoTime;
-  private volatile long dueNanos;
+  private final Time time;
+  private volatile Timer due;
 
-  PollPacer(Duration minInterval, LongSupplier nanoTime) {
+  PollPacer(Duration minInterval, Time time) {
     this.minInterval = minInterval;
-    this.nanoTime = nanoTime;
-    this.dueNanos = nanoTime.getAsLong();
+    this.time = time;
+    this.due = time.timer(Duration.ZERO);
   }
 
   /** Records that a poll has returned records. */
   void onBatch() {
-    dueNanos = nanoTime.getAsLong() + minInterval.toNanos();
+    due = time.timer(minInterval);
   }
 
   /** Returns how much longer the current poll should wait for records, in whole milliseconds. */
   Duration linger() {
-    long millis = Duration.ofNanos(dueNanos - nanoTime.getAsLong()).toMillis();
-    return millis > 0 ? Duration.ofMillis(millis) : Duration.ZERO;
+    return Duration.ofMillis(due.remaining().toMillis());
   }
 }

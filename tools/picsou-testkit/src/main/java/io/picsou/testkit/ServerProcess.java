@@ -2,6 +2,7 @@ package io.picsou.testkit;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.picsou.common.Timer;
 import io.picsou.common.local.BoundProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -83,15 +84,14 @@ public final class ServerProcess implements AutoCloseable {
 
   /** Waits until the server is ready. Fails as soon as the process exits. */
   public void await(Duration timeout, Probe probe) throws IOException, InterruptedException {
-    long start = System.nanoTime();
+    Timer deadline = Timer.start(timeout);
     while (!probe.isReady()) {
       requireAlive();
-      Duration waited = Duration.ofNanos(System.nanoTime() - start);
-      if (waited.compareTo(timeout) > 0) {
+      if (deadline.isExpired()) {
         throw failure("is not ready after " + timeout.toSeconds() + " s");
       }
       // etcd starts within a second, whereas frequent requests would slow down a starting JVM.
-      Thread.sleep(Math.max(20, Math.min(200, waited.toMillis() / 50)));
+      Thread.sleep(Math.max(20, Math.min(200, deadline.elapsed().toMillis() / 50)));
     }
     requireAlive();
   }

@@ -4,6 +4,7 @@ import static io.picsou.standby.failover.Replication.QUIET_PERIOD;
 
 import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
+import io.picsou.common.Timer;
 import io.picsou.etcd.replication.history.Heartbeats;
 import io.picsou.etcd.replication.history.OwnRevisions;
 import io.picsou.etcd.replication.readiness.CopyAge;
@@ -54,23 +55,6 @@ final class StandbyCatchUp {
   private Duration copyReportInterval = COPY_REPORT_INTERVAL;
   private boolean hasReadAhead;
 
-  /** Measures the time since something last happened. */
-  private static final class Timer {
-    private long since = System.nanoTime();
-
-    void reset() {
-      since = System.nanoTime();
-    }
-
-    Duration elapsed() {
-      return Duration.ofNanos(System.nanoTime() - since);
-    }
-
-    boolean exceeds(Duration limit) {
-      return System.nanoTime() - since > limit.toNanos();
-    }
-  }
-
   /**
    * Creates an instance without contacting etcd.
    *
@@ -93,13 +77,12 @@ final class StandbyCatchUp {
   /** Waits until the target has everything that the source has now. Clients may keep writing. */
   void awaitCopy() throws InterruptedException {
     long goal = RoleStore.header(source).getRevision();
-    Timer progress = new Timer();
-    Timer report = new Timer();
+    Timer progress = Timer.start(timeout);
+    Timer report = Timer.start(copyReportInterval);
     CopyReport copy = new CopyReport();
     // Below the goal, a comparison succeeds only if the source is idle, so it must not keep etcd
     // busy.
-    Timer compared = new Timer();
-    Duration pause = target.awaitsFirstEntry() ? REPORT_INTERVAL : Duration.ZERO;
+    Timer compared = Timer.start(target.awaitsFirstEntry() ? REPORT_INTERVAL : Duration.ZERO);
     long writtenAt = 0;
     long position = 0;
     while (true) {
@@ -108,12 +91,12 @@ final class StandbyCatchUp {
       position = checkpoint.position();
       writtenAt = checkpoint.writtenAt();
       if (!checkpoint.isIncomplete()
-          && ((!moved && compared.exceeds(pause))
+          && ((!moved && compared.isExpired())
               || checkpoint.revision() >= goal
               || checkpoint.revision() == 0)) {
         compared.reset();
         CopyVerifier.Result result = verifier.verify(goal);
-        pause = compared.elapsed().multipliedBy(5);
+        compared.reset(compared.elapsed().multipliedBy(4));
         if (result.status() == Status.EQUAL) {
           replication.requireRunning();
           verifier.recordFloor();
@@ -130,18 +113,18 @@ final class StandbyCatchUp {
         failIfCorrupt(result);
       }
       // The workers' answers cost them CPU time, which a copy that advances has better use for.
-      if (!moved || report.exceeds(copyReportInterval)) {
+      if (!moved || report.elapsed().compareTo(copyReportInterval) > 0) {
         replication.checkRunning();
       }
       if (moved) {
         progress.reset();
-      } else if (progress.exceeds(timeout)) {
+      } else if (progress.isExpired()) {
         throw RsmException.fatal(
             "%s has made no progress for %s s, and has %s. Check replication with picsou status, then repeat this command."
                 .formatted(
                     target.name(), timeout.toSeconds(), Explanations.checkpoint(checkpoint)));
       }
-      if (report.exceeds(copyReportInterval)) {
+      if (report.elapsed().compareTo(copyReportInterval) > 0) {
         report.reset();
         hurrySnapshot();
         // Counting before the first entry would only delay the next report.
@@ -175,8 +158,8 @@ final class StandbyCatchUp {
     if (hasGap() && new LogSource(source.etcd(), target.sinkKeys()).hurrySnapshot()) {
       operator.say(
           "%s lacks entries, so it gets a snapshot at full speed.".formatted(target.name()));
-      Timer waited = new Timer();
-      while (hasGap() && !waited.exceeds(timeout) && replication.checkRunning()) {
+      Timer waited = Timer.start(timeout);
+      while (hasGap() && !waited.isExpired() && replication.checkRunning()) {
         Thread.sleep(POLL_MILLIS);
       }
     }
@@ -201,7 +184,7 @@ final class StandbyCatchUp {
     crossGap();
     hurrySnapshot();
     CopyReport copy = new CopyReport();
-    Timer progress = new Timer();
+    Timer progress = Timer.start(Comparators.min(SNAPSHOT_STALL, timeout));
     int percent = 0;
     for (Optional<CopyProgress> now = readProgress();
         now.isPresent() && replication.checkRunning();
@@ -209,7 +192,7 @@ final class StandbyCatchUp {
       if (now.get().percent() > percent) {
         percent = now.get().percent();
         progress.reset();
-      } else if (progress.exceeds(Comparators.min(SNAPSHOT_STALL, timeout))) {
+      } else if (progress.isExpired()) {
         return;
       }
       operator.beginStep(copy.describe(now.get(), System.nanoTime()));
@@ -257,9 +240,9 @@ final class StandbyCatchUp {
 
   /** Waits until clients have stopped writing to the source, and the target equals it. */
   void awaitLastWrites() throws InterruptedException {
-    Timer progress = new Timer();
-    Timer report = new Timer();
-    Timer quiet = new Timer();
+    Timer progress = Timer.start(timeout.plus(QUIET_PERIOD));
+    Timer report = Timer.start(REPORT_INTERVAL);
+    Timer quiet = Timer.start(QUIET_PERIOD);
     Result before = null;
     long smallestLag = Long.MAX_VALUE;
     long lastStep = 0;
@@ -273,7 +256,7 @@ final class StandbyCatchUp {
       boolean isQuiet = hasSameWrites(before, now);
       if (!isQuiet) {
         quiet.reset();
-      } else if (equal && quiet.exceeds(QUIET_PERIOD)) {
+      } else if (equal && quiet.isExpired()) {
         lastWrites = now;
         return;
       }
@@ -291,7 +274,7 @@ final class StandbyCatchUp {
           smallestLag = Math.min(smallestLag, lag);
           lastStep = step(checkpoint);
           progress.reset();
-        } else if (report.exceeds(REPORT_INTERVAL)) {
+        } else if (report.isExpired()) {
           report.reset();
           crossGap();
           failIfCorrupt(verifier.verify(now.sourceRevision()));
@@ -299,7 +282,7 @@ final class StandbyCatchUp {
               "  %s still differs in %s".formatted(target.name(), examples(now.differences())));
         }
       }
-      if (progress.exceeds(timeout.plus(QUIET_PERIOD)) && !(equal && (isQuiet || isFirst))) {
+      if (progress.isExpired() && !(equal && (isQuiet || isFirst))) {
         throw missingWritesError(now, "Clients still write to it, or replication does not run");
       }
       Thread.sleep(POLL_MILLIS);
@@ -367,13 +350,13 @@ final class StandbyCatchUp {
    */
   void drain() throws InterruptedException {
     if (replication.beginDrain()) {
-      Timer total = new Timer();
-      Timer quiet = new Timer();
+      Timer total = Timer.start(timeout);
+      Timer quiet = Timer.start(QUIET_PERIOD);
       long position = -1;
       long lastStep = 0;
       boolean standsStill = false;
       OptionalLong otherWrites = OptionalLong.empty();
-      while (!quiet.exceeds(QUIET_PERIOD)) {
+      while (!quiet.isExpired()) {
         Checkpoint now = checkpointUnlessEmpty();
         boolean isPaced = false;
         if (now != null && now.position() != position) {
@@ -389,11 +372,11 @@ final class StandbyCatchUp {
           position = now.position();
           lastStep = step(now);
           quiet.reset();
-          if (total.exceeds(QUIET_PERIOD)) {
+          if (total.elapsed().compareTo(QUIET_PERIOD) > 0) {
             operator.beginStep(
                 "receiving writes, either from a backlog or from clients that have not stopped");
           }
-          if (total.exceeds(timeout)) {
+          if (total.isExpired()) {
             throw RsmException.fatal(
                 ("%s is still receiving writes after %s s, so it was not promoted. If its source"
                         + " is alive, use a planned switch without --lost. If it is applying a"

@@ -3,6 +3,7 @@ package io.picsou.standby.mirror;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.LastRevision;
 import io.picsou.etcd.client.RevisionEvents;
@@ -49,12 +50,9 @@ import java.util.Optional;
  */
 final class ActiveMirror implements AutoCloseable {
   /** The time slice for copying while revisions are waiting, and for applying revisions. */
-  private static final long SLICE_NANOS = Duration.ofMillis(250).toNanos();
+  private static final Duration SLICE = Duration.ofMillis(250);
 
   private static final Duration POLL = Duration.ofMillis(100);
-
-  /** How often an idle mirror checks the target for foreign writes and takeovers. */
-  private static final long TARGET_CHECK_NANOS = Duration.ofSeconds(1).toNanos();
 
   /** From this lag on, the target records the source's revision, which a promotion must exceed. */
   private static final long RECORDED_LAG = 1_000;
@@ -126,7 +124,8 @@ final class ActiveMirror implements AutoCloseable {
   private boolean comparedAllKeys;
   private boolean recordsLeases;
 
-  private long lastTargetCheckNanos = System.nanoTime();
+  /** How often an idle mirror checks the target for foreign writes and takeovers. */
+  private final Timer nextTargetCheck = Timer.start(Duration.ofSeconds(1));
 
   /**
    * Creates the loop.
@@ -410,11 +409,11 @@ final class ActiveMirror implements AutoCloseable {
 
   /** Applies the revisions that have already arrived, in batches, for at most one time slice. */
   private void applyPrefetched(RevisionPrefetcher prefetcher) throws InterruptedException {
-    long deadline = System.nanoTime() + SLICE_NANOS;
-    while (prefetcher.await(Duration.ZERO) && System.nanoTime() - deadline < 0) {
+    Timer deadline = Timer.start(SLICE);
+    while (prefetcher.await(Duration.ZERO) && !deadline.isExpired()) {
       ChangeSet changes = new ChangeSet();
       RevisionEvents last = null;
-      long batchDeadline = System.nanoTime() + SLICE_NANOS;
+      Timer batchDeadline = Timer.start(SLICE);
       for (RevisionEvents next = prefetcher.peek(); next != null; next = prefetcher.peek()) {
         ChangeSet more = changesOf(next, prefetcher);
         // A large revision starts its own transaction, so that it is applied atomically if
@@ -427,7 +426,7 @@ final class ActiveMirror implements AutoCloseable {
         last = next;
         prefetcher.take();
         // Revisions of other keys, or of one key that keeps changing, never fill a batch.
-        if (System.nanoTime() - batchDeadline >= 0) {
+        if (batchDeadline.isExpired()) {
           break;
         }
       }
@@ -500,7 +499,7 @@ final class ActiveMirror implements AutoCloseable {
    * are waiting.
    */
   private void copySlice(RevisionPrefetcher prefetcher) throws InterruptedException {
-    long deadline = System.nanoTime() + SLICE_NANOS;
+    Timer deadline = Timer.start(SLICE);
     if (checkpoint.copied().isEmpty()) {
       context.resetCompared();
       comparedAllKeys = true;
@@ -508,7 +507,7 @@ final class ActiveMirror implements AutoCloseable {
     long revision = target.revision();
     try (RangeSynchronizer.Pass pass = synchronizer.new Pass(checkpoint)) {
       while (!checkpoint.complete()
-          && (System.nanoTime() - deadline < 0 || !prefetcher.await(Duration.ZERO))) {
+          && (!deadline.isExpired() || !prefetcher.await(Duration.ZERO))) {
         context.checkStopped();
         ChangeSet changes = new ChangeSet();
         ByteString next = pass.next(changes);
@@ -584,7 +583,7 @@ final class ActiveMirror implements AutoCloseable {
     }
     unstored = Unstored.NONE;
     firstEvidence = false;
-    lastTargetCheckNanos = System.nanoTime();
+    nextTargetCheck.reset();
     context.recordWritten(changes.size());
   }
 
@@ -637,9 +636,9 @@ final class ActiveMirror implements AutoCloseable {
         || isRecordedRevisionBehind(chain.summary().firstRevision())
         || (unstored != Unstored.NONE && idleTimer.due(System.nanoTime()))) {
       write(new ChangeSet());
-    } else if (System.nanoTime() - lastTargetCheckNanos >= TARGET_CHECK_NANOS) {
+    } else if (nextTargetCheck.isExpired()) {
       target.check();
-      lastTargetCheckNanos = System.nanoTime();
+      nextTargetCheck.reset();
     }
   }
 

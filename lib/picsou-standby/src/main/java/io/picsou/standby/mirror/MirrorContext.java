@@ -1,6 +1,7 @@
 package io.picsou.standby.mirror;
 
 import com.google.common.util.concurrent.ThreadFactoryBuilder;
+import io.picsou.common.Timer;
 import io.picsou.common.metrics.Backlog;
 import io.picsou.common.metrics.Lag;
 import io.picsou.etcd.client.scan.ScanEstimate;
@@ -23,15 +24,15 @@ import java.util.function.Consumer;
  * progress metrics, and the current outages. Thread-safe.
  */
 final class MirrorContext {
+  private final BooleanSupplier stop;
+  private final Consumer<String> log;
+
   /**
    * A cluster that has never responded within this time after the start probably has a wrong
    * address, so the mirror fails.
    */
-  private static final Duration STARTUP_TIMEOUT = Duration.ofSeconds(60);
+  private final Timer startup = Timer.start(Duration.ofSeconds(60));
 
-  private final BooleanSupplier stop;
-  private final Consumer<String> log;
-  private final long startNanos = System.nanoTime();
   private final Map<Object, String> outages = new ConcurrentHashMap<>();
   private final Set<String> reached = ConcurrentHashMap.newKeySet();
 
@@ -163,8 +164,7 @@ final class MirrorContext {
    */
   void onNoResponse(Object caller, String cluster, RsmException failure, boolean slow) {
     checkStopped();
-    boolean startupExpired = System.nanoTime() - startNanos > STARTUP_TIMEOUT.toNanos();
-    if (startupExpired && !reached.contains(cluster)) {
+    if (startup.isExpired() && !reached.contains(cluster)) {
       throw failure;
     }
     if (!slow && outages.put(caller, failure.getMessage()) == null && reported.add(cluster)) {

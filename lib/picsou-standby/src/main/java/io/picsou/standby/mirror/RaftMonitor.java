@@ -1,5 +1,6 @@
 package io.picsou.standby.mirror;
 
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.replication.history.RaftProbe;
 import io.picsou.etcd.replication.history.RaftSample;
@@ -8,12 +9,12 @@ import java.time.Duration;
 
 /** Samples the source's Raft log while a mirror follows it. It never waits. Not thread-safe. */
 final class RaftMonitor implements AutoCloseable {
-  private static final long INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
-  private static final long REFUSED_NANOS = Duration.ofMinutes(10).toNanos();
+  private static final Duration INTERVAL = Duration.ofSeconds(2);
+  private static final Duration REFUSED_PAUSE = Duration.ofMinutes(10);
 
   private final KvClient requests;
   private final RaftProbe probe;
-  private long dueNanos = System.nanoTime() + INTERVAL_NANOS;
+  private final Timer nextSample = Timer.start(INTERVAL);
 
   RaftMonitor(MirrorSettings settings) {
     this.requests = new KvClient(settings.source().config(), Duration.ZERO);
@@ -22,18 +23,17 @@ final class RaftMonitor implements AutoCloseable {
 
   /** Returns a new sample, or null if there is none yet. Frequent calls are cheap. */
   RaftSample poll() throws InterruptedException {
-    long now = System.nanoTime();
-    if (now - dueNanos < 0) {
+    if (!nextSample.isExpired()) {
       return null;
     }
     try {
       RaftSample sample = probe.sample();
-      dueNanos = now + (sample == null ? REFUSED_NANOS : INTERVAL_NANOS);
+      nextSample.reset(sample == null ? REFUSED_PAUSE : INTERVAL);
       return sample;
     } catch (RsmException e) {
       // The mirror's other requests report the same failure.
       if (!e.retriable()) {
-        dueNanos = now + REFUSED_NANOS;
+        nextSample.reset(REFUSED_PAUSE);
       }
       return null;
     }

@@ -1,6 +1,7 @@
 package io.picsou.connect.source.algorand;
 
 import io.picsou.common.Backoff;
+import io.picsou.common.Timer;
 import io.picsou.connect.source.algorand.AlgodClient.Response;
 import java.io.EOFException;
 import java.io.IOException;
@@ -81,7 +82,7 @@ final class BlockFetcher {
   private boolean missing;
 
   private boolean checkedFollowerMode;
-  private long resumeNanos = System.nanoTime();
+  private final Timer resume = Timer.expired(PAUSE);
   private String outage;
 
   BlockFetcher(AlgorandConfig config, ChainVerifier chain) {
@@ -94,10 +95,10 @@ final class BlockFetcher {
 
   /** Returns the next block of the chain, or null on timeout or if the fetcher was closed. */
   Block next(Duration timeout) throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    Timer deadline = Timer.start(timeout);
     while (closed.getCount() > 0) {
-      long pause = resumeNanos - System.nanoTime();
-      long left = Math.max(0, deadline - System.nanoTime());
+      long pause = resume.remainingNanos();
+      long left = deadline.remainingNanos();
       if (pause > 0) {
         closed.await(Math.min(pause, left), TimeUnit.NANOSECONDS);
         if (pause >= left) {
@@ -318,7 +319,7 @@ final class BlockFetcher {
     }
     backoff.succeeded();
     transitionTo(State.GENESIS);
-    pause(PAUSE.toNanos());
+    resume.reset();
   }
 
   /**
@@ -326,7 +327,7 @@ final class BlockFetcher {
    * Other nodes respond with 404.
    */
   private void checkFollowerMode() {
-    pause(PAUSE.toNanos());
+    resume.reset();
     if (!checkedFollowerMode) {
       checkedFollowerMode = true;
       var unused =
@@ -360,16 +361,12 @@ final class BlockFetcher {
     }
     outage = "Algorand node " + node + " does not answer: " + reason;
     long now = System.nanoTime();
-    pause(backoff.failed(now));
+    resume.reset(Duration.ofNanos(backoff.failed(now)));
     LOG.info("{}; retrying", outage);
     if (backoff.exhausted(now)) {
       backoff.succeeded();
       throw errors.unreachable(backoff.limit(), reason);
     }
-  }
-
-  private void pause(long nanos) {
-    resumeNanos = System.nanoTime() + nanos;
   }
 
   /**

@@ -1,6 +1,8 @@
 package io.picsou.connect.source.resilientdb;
 
+import com.google.common.collect.Comparators;
 import io.picsou.common.HostPort;
+import io.picsou.common.Timer;
 import io.picsou.core.entry.EntryCodec;
 import io.picsou.rsm.RsmException;
 import java.io.EOFException;
@@ -15,7 +17,6 @@ import java.nio.ByteOrder;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Queries a replica of release 1.11 or older for its batches. Each request has its own connection
@@ -35,8 +36,6 @@ final class ReplicaQuery implements BatchSource {
   /** A response without new batches that exceeds this is not fetched again with every poll. */
   private static final int LARGE_REPEAT = 16 << 10;
 
-  private static final long REPEAT_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   /** The search for the end of a gap tries each distance up to this one, and then doubles it. */
   private static final int NEAR_GAP = 32;
 
@@ -48,23 +47,22 @@ final class ReplicaQuery implements BatchSource {
   private final HostPort replica;
   private final Duration timeout;
   private final int maxBatches;
-  private final long searchIntervalNanos;
+  private final Timer nextSearch;
 
   /** How long a batch must be missing before a search, so that a busy cluster causes none. */
-  private final long searchDelayNanos;
+  private final Duration searchDelay;
 
   private int batchesPerQuery;
 
   /** The last response, if it was large and had no new batch. Otherwise it is empty. */
   private List<CommittedBatch> repeat = List.of();
 
-  private long repeatUntilNanos;
+  private final Timer repeatTime = Timer.expired(Duration.ofSeconds(1));
 
   /** The missing batch, and the later batch that the last search for it found. */
   private long searched;
 
   private long found;
-  private long nextSearchNanos = System.nanoTime();
   private volatile Socket open;
   private volatile boolean closed;
 
@@ -75,15 +73,15 @@ final class ReplicaQuery implements BatchSource {
     this.replica = replica;
     this.timeout = timeout;
     this.maxBatches = maxBatches;
-    this.searchIntervalNanos = searchInterval.toNanos();
-    this.searchDelayNanos = Math.min(searchIntervalNanos, TimeUnit.SECONDS.toNanos(1));
+    this.nextSearch = Timer.expired(searchInterval);
+    this.searchDelay = Comparators.min(searchInterval, Duration.ofSeconds(1));
     this.batchesPerQuery = maxBatches;
   }
 
   /** One process answers a query, so the batches of one response belong to one history. */
   @Override
   public List<CommittedBatch> from(long start, long next) throws IOException {
-    if (!repeat.isEmpty() && System.nanoTime() - repeatUntilNanos < 0 && batch(next) == null) {
+    if (!repeat.isEmpty() && !repeatTime.isExpired() && batch(next) == null) {
       return repeat;
     }
     repeat = List.of();
@@ -99,7 +97,7 @@ final class ReplicaQuery implements BatchSource {
             : Math.min(maxBatches, 2 * batchesPerQuery);
     if (start + run.size() == next && answer.length > LARGE_REPEAT) {
       repeat = run;
-      repeatUntilNanos = System.nanoTime() + REPEAT_NANOS;
+      repeatTime.reset();
     }
     return run;
   }
@@ -118,14 +116,13 @@ final class ReplicaQuery implements BatchSource {
   /** A response ends at the first missing batch, so later batches are probed one by one. */
   @Override
   public long laterThan(long missing) throws IOException {
-    long now = System.nanoTime();
     if (missing != searched) {
       searched = missing;
       found = 0;
-      nextSearchNanos = now + Math.max(nextSearchNanos - now, searchDelayNanos);
-    } else if (now - nextSearchNanos >= 0) {
+      nextSearch.reset(Comparators.max(nextSearch.remaining(), searchDelay));
+    } else if (nextSearch.isExpired()) {
       found = search(missing);
-      nextSearchNanos = System.nanoTime() + searchIntervalNanos;
+      nextSearch.reset();
     }
     return found;
   }
@@ -170,7 +167,7 @@ final class ReplicaQuery implements BatchSource {
 
   /** Sends one request on a new connection. Returns the response, or null if it is too large. */
   private byte[] send(byte[] request) throws IOException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    Timer deadline = Timer.start(timeout);
     try (Socket socket = new Socket()) {
       open = socket;
       if (closed) {
@@ -195,7 +192,7 @@ final class ReplicaQuery implements BatchSource {
    * Reads a number of bytes. The buffer grows with the bytes received, because the announced length
    * may be wrong.
    */
-  private static byte[] read(Socket socket, int size, long deadline) throws IOException {
+  private static byte[] read(Socket socket, int size, Timer deadline) throws IOException {
     InputStream in = socket.getInputStream();
     byte[] bytes = new byte[Math.min(size, 1 << 16)];
     for (int at = 0; at < size; ) {
@@ -212,8 +209,8 @@ final class ReplicaQuery implements BatchSource {
     return bytes;
   }
 
-  private static int remainingMillis(long deadline) throws SocketTimeoutException {
-    long millis = TimeUnit.NANOSECONDS.toMillis(deadline - System.nanoTime());
+  private static int remainingMillis(Timer deadline) throws SocketTimeoutException {
+    long millis = deadline.remaining().toMillis();
     if (millis <= 0) {
       throw new SocketTimeoutException("no answer in time");
     }

@@ -1,6 +1,7 @@
 package io.picsou.connect.source.resilientdb;
 
 import io.picsou.common.Backoff;
+import io.picsou.common.Timer;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.rsm.CommittedLogReader;
@@ -25,20 +26,14 @@ import org.slf4j.LoggerFactory;
 final class ResilientDbLogReader implements CommittedLogReader {
   private static final Logger LOG = LoggerFactory.getLogger(ResilientDbLogReader.class);
 
-  /** The time between two checks of a replica that has not reached the anchor. */
-  private static final long ORIGIN_CHECK_NANOS = TimeUnit.SECONDS.toNanos(1);
-
-  /** Batches commit out of order, so the peers' logs are opened only for a gap that lasts. */
-  private static final long PEER_DELAY_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   private final BatchSource source;
 
   /** Null unless the source is a log. */
   private final PeerLogs peers;
 
   private final Backoff backoff;
-  private final long pollNanos;
-  private final long stallNanos;
+  private final Timer resume;
+  private final Duration stallTimeout;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Deque<Accepted> ready = new ArrayDeque<>();
 
@@ -46,14 +41,17 @@ final class ResilientDbLogReader implements CommittedLogReader {
   private List<Accepted> returned = List.of();
 
   private History history;
-  private long resumeNanos = System.nanoTime();
-  private long progressNanos = resumeNanos;
-  private long originCheckNanos = resumeNanos;
+  private final Timer stall;
 
-  /** The batch that the source lacks although it has a later one, or 0, and since when. */
+  /** The time between two checks of a replica that has not reached the anchor. */
+  private final Timer nextOriginCheck = Timer.expired(Duration.ofSeconds(1));
+
+  /** The batch that the source lacks although it has a later one, or 0. */
   private long gap;
 
-  private long gapNanos;
+  /** Batches commit out of order, so the peers' logs are opened only for a gap that lasts. */
+  private final Timer peerDelay = Timer.start(Duration.ofSeconds(1));
+
   private boolean readingPeers;
 
   /**
@@ -72,18 +70,18 @@ final class ResilientDbLogReader implements CommittedLogReader {
     this.source = config.open();
     this.peers = config.openPeers();
     this.backoff = config.backoff();
-    this.pollNanos = config.pollInterval().toNanos();
-    this.stallNanos = config.stallTimeout().toNanos();
+    this.resume = Timer.expired(config.pollInterval());
+    this.stallTimeout = config.stallTimeout();
+    this.stall = Timer.start(stallTimeout);
   }
 
   @Override
   public Frame read(int maxBytes, Duration timeout) throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    Timer deadline = Timer.start(timeout);
     while (ready.isEmpty() && closed.getCount() > 0) {
-      long now = System.nanoTime();
-      long pause = resumeNanos - now;
+      long pause = resume.remainingNanos();
       if (pause > 0) {
-        long left = Math.max(0, deadline - now);
+        long left = deadline.remainingNanos();
         closed.await(Math.min(pause, left), TimeUnit.NANOSECONDS);
         if (pause >= left) {
           return null;
@@ -127,20 +125,19 @@ final class ResilientDbLogReader implements CommittedLogReader {
     if (conflict != null) {
       throw otherHistory(conflict.sequence());
     }
-    long now = System.nanoTime();
-    boolean due = missing > history.next() || now - originCheckNanos >= 0;
+    boolean due = missing > history.next() || nextOriginCheck.isExpired();
     if (!due || history.last() == 0) {
       return;
     }
     BatchId origin = history.origin();
     if (origin == null && missing >= history.next()) {
-      originCheckNanos = now + ORIGIN_CHECK_NANOS;
+      nextOriginCheck.reset();
       BatchId oldest = source.oldestFrom(1);
       if (oldest != null && oldest.sequence() <= history.last()) {
         history = history.withOrigin(oldest);
       }
     } else if (origin != null && (run.isEmpty() || !history.hasUniqueAnchor())) {
-      originCheckNanos = now + ORIGIN_CHECK_NANOS;
+      nextOriginCheck.reset();
       BatchId found = source.oldestFrom(origin.sequence());
       if (found != null && found.sequence() == origin.sequence() && !found.equals(origin)) {
         throw otherHistory(origin.sequence());
@@ -163,7 +160,6 @@ final class ResilientDbLogReader implements CommittedLogReader {
    */
   private List<CommittedBatch> closeGap(long missing) throws IOException {
     long later = source.laterThan(missing);
-    long now = System.nanoTime();
     if (later == 0) {
       gap = 0;
       releasePeers();
@@ -171,10 +167,10 @@ final class ResilientDbLogReader implements CommittedLogReader {
     }
     if (gap != missing) {
       gap = missing;
-      gapNanos = now;
+      peerDelay.reset();
     }
-    long age = now - gapNanos;
-    if (peers != null && (readingPeers || age >= Math.min(stallNanos, PEER_DELAY_NANOS))) {
+    boolean isStalled = peerDelay.elapsed().compareTo(stallTimeout) >= 0;
+    if (peers != null && (readingPeers || isStalled || peerDelay.isExpired())) {
       List<CommittedBatch> found = peers.after(history);
       if (!found.isEmpty()) {
         LOG.info(
@@ -186,7 +182,7 @@ final class ResilientDbLogReader implements CommittedLogReader {
         return found;
       }
     }
-    if (age >= stallNanos && closed.getCount() > 0) {
+    if (isStalled && closed.getCount() > 0) {
       throw RsmException.fatal(
           "%s lacks batch %s, but has a later one. %s"
               .formatted(
@@ -223,7 +219,7 @@ final class ResilientDbLogReader implements CommittedLogReader {
           "%s returned a wrong batch %s: its content does not match its hash. Repair the replica."
               .formatted(source, history.next()));
     }
-    progressNanos = System.nanoTime();
+    stall.reset();
     gap = 0;
     warned = false;
     outage = null;
@@ -231,19 +227,18 @@ final class ResilientDbLogReader implements CommittedLogReader {
 
   /** A stall is not an error, because the cluster may be idle, or the replica may be recovering. */
   private void awaitBatch(long missing) {
-    long now = System.nanoTime();
-    resumeNanos = now + pollNanos;
+    resume.reset();
     if (missing < history.next()) {
       outage =
           ("%s lacks batch %s, which was read before. The source waits for the replica to recover"
                   + " it. If the cluster was recreated, start a new log with another rsm.id")
               .formatted(source, missing);
-    } else if (gap != 0 && now - gapNanos >= PEER_DELAY_NANOS) {
+    } else if (gap != 0 && peerDelay.isExpired()) {
       outage = "%s lacks batch %s, but has a later one".formatted(source, missing);
     } else {
       outage = null;
     }
-    if (warned || now - progressNanos < stallNanos) {
+    if (warned || !stall.isExpired()) {
       return;
     }
     warned = true;
@@ -255,7 +250,7 @@ final class ResilientDbLogReader implements CommittedLogReader {
               + " check that the replica executes batches, and the resilientdb.* settings",
           source,
           missing,
-          TimeUnit.NANOSECONDS.toMillis(stallNanos));
+          stallTimeout.toMillis());
     }
   }
 
@@ -265,7 +260,7 @@ final class ResilientDbLogReader implements CommittedLogReader {
     }
     outage = source + " cannot be read: " + e;
     long now = System.nanoTime();
-    resumeNanos = now + backoff.failed(now);
+    resume.reset(Duration.ofNanos(backoff.failed(now)));
     LOG.info("{}; retrying", outage);
     if (backoff.exhausted(now)) {
       backoff.succeeded();

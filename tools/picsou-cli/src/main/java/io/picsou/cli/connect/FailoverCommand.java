@@ -2,6 +2,7 @@ package io.picsou.cli.connect;
 
 import io.picsou.cli.failover.RescueOptions;
 import io.picsou.cli.failover.SkipOption;
+import io.picsou.common.Timer;
 import io.picsou.etcd.replication.records.Scope;
 import io.picsou.rsm.RsmException;
 import io.picsou.runner.InvalidConfigurationException;
@@ -17,7 +18,6 @@ import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.model.ProgressOutput;
-import io.picsou.standby.pair.model.Time;
 import io.picsou.standby.planner.Refusal;
 import io.picsou.standby.planner.Request;
 import io.picsou.standby.planner.Request.Consent;
@@ -160,7 +160,7 @@ final class FailoverCommand implements Callable<Integer> {
   /** The lost side is coming back, so the only goal that is left is to make it the standby. */
   private void reverseWhenReady(PairLink reverse, ProgressOutput out, Duration timeout)
       throws InterruptedException {
-    Duration deadline = Time.SYSTEM.now().plus(timeout);
+    Timer deadline = Timer.start(timeout);
     while (true) {
       try (PairSession session = options.open(reverse.pair(), out, null, rescue.dryRun())) {
         reverse(session, reverse);
@@ -169,11 +169,11 @@ final class FailoverCommand implements Callable<Integer> {
         if (!e.retriable() && !isUnreachable(e)) {
           throw e;
         }
-        if (Time.SYSTEM.now().compareTo(deadline) > 0) {
+        if (deadline.isExpired()) {
           throw RsmException.fatal(noCopyYet(reverse, e));
         }
         out.say("  waiting for %s: %s".formatted(reverse.to().name(), e.getMessage()));
-        Time.SYSTEM.sleep(RETRY_BACKOFF);
+        deadline.sleep(RETRY_BACKOFF);
       }
     }
   }

@@ -1,6 +1,7 @@
 package io.picsou.cli.connect;
 
 import io.picsou.cli.process.RestLogin;
+import io.picsou.common.Time;
 import io.picsou.etcd.client.watch.ClusterWatch;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.failover.ScopeCheck;
@@ -14,7 +15,6 @@ import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.model.ProgressOutput;
-import io.picsou.standby.pair.model.Time;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.picsou.cli.status;
 
+import io.picsou.common.Timer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -29,14 +30,13 @@ public final class ParallelQuery {
    */
   public <T> List<T> run(Map<String, Callable<List<T>>> queries) throws InterruptedException {
     ExecutorService threads = Executors.newCachedThreadPool(ParallelQuery::thread);
-    long end = System.nanoTime() + timeout.toNanos();
+    Timer deadline = Timer.start(timeout);
     Map<String, Future<List<T>>> pending = new LinkedHashMap<>();
     queries.forEach((server, query) -> pending.put(server, threads.submit(query)));
     List<T> responses = new ArrayList<>();
     for (Map.Entry<String, Future<List<T>>> each : pending.entrySet()) {
       try {
-        long left = Math.max(0, end - System.nanoTime());
-        responses.addAll(each.getValue().get(left, TimeUnit.NANOSECONDS));
+        responses.addAll(each.getValue().get(deadline.remainingNanos(), TimeUnit.NANOSECONDS));
       } catch (TimeoutException e) {
         unreachable.add(each.getKey() + " has not answered within " + timeout.toSeconds() + " s.");
       } catch (ExecutionException e) {

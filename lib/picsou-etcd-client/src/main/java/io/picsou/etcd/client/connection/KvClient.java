@@ -1,7 +1,6 @@
 package io.picsou.etcd.client.connection;
 
 import com.google.common.collect.Comparators;
-import com.google.common.primitives.Longs;
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
 import com.google.common.util.concurrent.MoreExecutors;
@@ -16,6 +15,7 @@ import io.etcd.jetcd.api.TxnResponse;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.picsou.common.Backoff;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.rsm.RsmException;
@@ -47,9 +47,6 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
 
   private static final long MIN_RESPONSE_ALLOWANCE = 100_000;
   private static final long MAX_RESPONSE_ALLOWANCE = 1_600_000;
-
-  /** After this time without a response, the client checks whether its member hangs. */
-  private static final long OVERDUE_NANOS = Duration.ofSeconds(1).toNanos();
 
   private final EtcdConfig config;
   private final List<EtcdMember> members;
@@ -84,14 +81,14 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   private boolean repeated;
   private ListenableFuture<?> pendingResponse;
   private Status lastFailure;
-  private long retryAtNanos;
-  private long firstAttemptNanos;
+  private final Timer retry = Timer.start(Duration.ZERO);
+  private Timer firstAttempt;
 
   /**
-   * Since when the member has owed a response. A request that replaces an unanswered one keeps this
-   * time.
+   * After this time without a response, the client checks whether its member hangs. A request that
+   * replaces an unanswered one does not reset it.
    */
-  private long waitingSinceNanos;
+  private final Timer overdue = Timer.start(Duration.ofSeconds(1));
 
   /**
    * Creates lazy connections to all members in the settings.
@@ -292,11 +289,10 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
    */
   <T> T call(String what, Object request, Function<EtcdMember, ListenableFuture<T>> send)
       throws InterruptedException {
-    long start = System.nanoTime();
+    Timer deadline = Timer.start(hasContact ? timeout : contactTimeout);
     if (pendingRequest == null) {
-      firstAttemptNanos = start;
+      firstAttempt = deadline;
     }
-    long deadline = start + (hasContact ? timeout : contactTimeout).toNanos();
     hasContact = false;
     while (true) {
       awaitBackoff(what, deadline);
@@ -305,7 +301,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
           leaveHungMember();
         }
         if (pendingResponse == null || pendingResponse.isDone()) {
-          waitingSinceNanos = System.nanoTime();
+          overdue.reset();
         }
         cancelPending();
         repeated = request.equals(pendingRequest);
@@ -314,16 +310,15 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
         pendingResponse = send.apply(members.get(selector.current()));
       }
       try {
-        long waitNanos =
-            Longs.constrainToRange(deadline - System.nanoTime(), 0, MemberSelector.POLL.toNanos());
+        long waitNanos = Math.min(deadline.remainingNanos(), MemberSelector.POLL.toNanos());
         @SuppressWarnings("unchecked") // Equal requests are sent by the same function.
         T response = (T) pendingResponse.get(waitNanos, TimeUnit.NANOSECONDS);
         onCompleted();
         return response;
       } catch (TimeoutException e) {
-        if (System.nanoTime() - waitingSinceNanos >= OVERDUE_NANOS && selector.checkForHang()) {
+        if (overdue.isExpired() && selector.checkForHang()) {
           leaveHungMember();
-        } else if (System.nanoTime() - deadline >= 0) {
+        } else if (deadline.isExpired()) {
           throw unanswered(what);
         }
       } catch (ExecutionException e) {
@@ -339,15 +334,16 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   }
 
   /** Waits until the next attempt is due. */
-  private void awaitBackoff(String what, long deadline) throws InterruptedException {
-    long now = System.nanoTime();
-    if (lastFailure == null || retryAtNanos - now <= 0) {
+  private void awaitBackoff(String what, Timer deadline) throws InterruptedException {
+    long pause = retry.remainingNanos();
+    if (lastFailure == null || pause == 0) {
       return;
     }
-    if (closed.await(Math.min(retryAtNanos, deadline) - now, TimeUnit.NANOSECONDS)) {
+    long left = deadline.remainingNanos();
+    if (closed.await(Math.min(pause, left), TimeUnit.NANOSECONDS)) {
       throw new RsmException(what + " was abandoned: closed", true, lastFailure.asException());
     }
-    if (deadline - retryAtNanos < 0) {
+    if (left < pause) {
       throw unanswered(what);
     }
   }
@@ -395,8 +391,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
       batchSuccesses = pendingBatch.successes();
       backoff.succeeded();
     }
-    long now = System.nanoTime();
-    retryAtNanos = now + backoff.failed(now);
+    retry.reset(Duration.ofNanos(backoff.failed(System.nanoTime())));
     member.reconnect(status);
     if (!loginHelps) {
       selector.advance();
@@ -407,8 +402,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
     if (lastFailure == null) {
       return new UnansweredException(what + " has no answer yet from etcd " + members);
     }
-    Duration elapsed = Duration.ofNanos(System.nanoTime() - firstAttemptNanos);
-    return EtcdErrors.unanswered(what, "etcd " + members, elapsed, lastFailure);
+    return EtcdErrors.unanswered(what, "etcd " + members, firstAttempt.elapsed(), lastFailure);
   }
 
   @Override

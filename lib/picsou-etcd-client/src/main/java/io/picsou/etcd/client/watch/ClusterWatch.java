@@ -1,9 +1,9 @@
 package io.picsou.etcd.client.watch;
 
-import com.google.common.primitives.Longs;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RangeRequest;
 import io.picsou.common.Backoff;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.LastRevision;
@@ -96,17 +96,16 @@ public final class ClusterWatch implements RevisionWatch {
   /** Waits for revisions, and switches to another member if the current one hangs meanwhile. */
   private List<RevisionEvents> nextUnlessHung(LastRevision last, Duration timeout)
       throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    Timer deadline = Timer.start(timeout);
     List<RevisionEvents> revisions;
     do {
       if (probes.get(selector.current()).findsHang(selector, ALL_KEYS)) {
         members.get(selector.current()).reset();
         selector.advance();
       }
-      long waitNanos =
-          Longs.constrainToRange(deadline - System.nanoTime(), 0, MemberSelector.POLL.toNanos());
+      long waitNanos = Math.min(deadline.remainingNanos(), MemberSelector.POLL.toNanos());
       revisions = members.get(selector.current()).next(last, Duration.ofNanos(waitNanos));
-    } while (revisions == null && closed.getCount() > 0 && System.nanoTime() - deadline < 0);
+    } while (revisions == null && closed.getCount() > 0 && !deadline.isExpired());
     return revisions;
   }
 

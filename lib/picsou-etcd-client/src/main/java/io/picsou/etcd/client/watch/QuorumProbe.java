@@ -2,6 +2,7 @@ package io.picsou.etcd.client.watch;
 
 import com.google.common.util.concurrent.Futures;
 import com.google.common.util.concurrent.ListenableFuture;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.connection.EtcdMember;
 import io.picsou.etcd.client.connection.MemberSelector;
 import io.picsou.etcd.client.keys.KeyInterval;
@@ -12,20 +13,15 @@ import java.time.Duration;
  * applying its cluster's writes. It never waits. Thread-safe.
  */
 final class QuorumProbe {
-  private static final long INTERVAL_NANOS = Duration.ofSeconds(2).toNanos();
-
-  /**
-   * A watch tolerates a longer delay than a request, because a new watch can cost a comparison of
-   * all keys.
-   */
-  private static final long OVERDUE_NANOS = Duration.ofSeconds(4).toNanos();
-
   private final EtcdMember member;
   private ListenableFuture<Boolean> served = Futures.immediateFuture(true);
-  private long sentNanos = System.nanoTime();
+  private final Timer nextRead = Timer.start(Duration.ofSeconds(2));
 
-  /** When the first read after the last served one was sent. */
-  private long waitingSinceNanos;
+  /**
+   * Runs from the first read after the last served one. A watch tolerates a longer delay than a
+   * request, because a new watch can cost a comparison of all keys.
+   */
+  private final Timer overdue = Timer.start(Duration.ofSeconds(4));
 
   QuorumProbe(EtcdMember member) {
     this.member = member;
@@ -41,21 +37,20 @@ final class QuorumProbe {
     if (!selector.hasAlternative()) {
       return false;
     }
-    long now = System.nanoTime();
-    sendIfDue(keys, now);
+    sendIfDue(keys);
     if (isServed()) {
       selector.confirm();
       return false;
     }
-    return now - waitingSinceNanos >= OVERDUE_NANOS && selector.checkForHang();
+    return overdue.isExpired() && selector.checkForHang();
   }
 
-  private void sendIfDue(KeyInterval keys, long now) {
-    if (served.isDone() && now - sentNanos >= INTERVAL_NANOS) {
+  private void sendIfDue(KeyInterval keys) {
+    if (served.isDone() && nextRead.isExpired()) {
       if (isServed()) {
-        waitingSinceNanos = now;
+        overdue.reset();
       }
-      sentNanos = now;
+      nextRead.reset();
       served = member.probeQuorum(keys.requestKey());
     }
   }

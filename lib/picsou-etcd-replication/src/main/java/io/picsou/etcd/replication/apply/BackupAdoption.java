@@ -3,6 +3,7 @@ package io.picsou.etcd.replication.apply;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 
 import com.google.protobuf.ByteString;
+import io.picsou.common.Timer;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Header;
 import io.picsou.etcd.client.keys.KeyIntervals;
@@ -58,12 +59,8 @@ public final class BackupAdoption {
     return List.of(new Header(HEADER, Long.toString(baseRevision).getBytes(US_ASCII)));
   }
 
-  /**
-   * Adopts the target's keys if it is a backup of the source at the base revision.
-   *
-   * @param deadline a value of {@link System#nanoTime}
-   */
-  public Result adoptKeys(Entry first, long deadline) throws InterruptedException {
+  /** Adopts the target's keys if it is a backup of the source at the base revision. */
+  public Result adoptKeys(Entry first, Timer deadline) throws InterruptedException {
     long base = baseRevision(first);
     if (base == 0 || writer.checkpoint().getVersion() > 0) {
       return Result.NOTHING_TO_ADOPT;
@@ -77,7 +74,7 @@ public final class BackupAdoption {
       scan = writer.pages().at(0, scope, true);
     }
 
-    while (System.nanoTime() - deadline < 0) {
+    while (!deadline.isExpired()) {
       Page page = scan.next();
       boolean newer = page.items().stream().anyMatch(item -> item.revision() > base);
       if (newer || page.last()) {

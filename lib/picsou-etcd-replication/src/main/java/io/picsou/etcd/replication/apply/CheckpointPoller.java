@@ -1,5 +1,6 @@
 package io.picsou.etcd.replication.apply;
 
+import io.picsou.common.Timer;
 import io.picsou.core.entry.Frame;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.KvClient;
@@ -14,7 +15,7 @@ public final class CheckpointPoller implements StandbyApplier.Shared {
   private final KvClient target;
   private final SinkCheckpoint checkpoints;
   private long highest;
-  private long dueNanos = System.nanoTime();
+  private final Timer nextRefresh = Timer.expired(EtcdApplier.CHECKPOINT_REFRESH);
 
   /** Creates an instance without contacting etcd. One call waits for at most the timeout. */
   public CheckpointPoller(EtcdConfig config, Duration timeout) {
@@ -37,7 +38,7 @@ public final class CheckpointPoller implements StandbyApplier.Shared {
 
   @Override
   public void keepUp() throws InterruptedException {
-    if (System.nanoTime() - dueNanos >= 0) {
+    if (nextRefresh.isExpired()) {
       refresh();
     }
   }
@@ -49,7 +50,7 @@ public final class CheckpointPoller implements StandbyApplier.Shared {
       throw EtcdApplier.setBack(target, checkpoints, stored, highest);
     }
     highest = stored;
-    dueNanos = System.nanoTime() + EtcdApplier.CHECKPOINT_REFRESH_NANOS;
+    nextRefresh.reset();
   }
 
   @Override

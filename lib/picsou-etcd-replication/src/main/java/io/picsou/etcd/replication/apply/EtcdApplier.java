@@ -1,6 +1,7 @@
 package io.picsou.etcd.replication.apply;
 
 import com.google.protobuf.ByteString;
+import io.picsou.common.Timer;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.etcd.client.EtcdConfig;
@@ -56,7 +57,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   /**
    * An idle applier reads the checkpoint at this interval, to detect that the target was restored.
    */
-  static final long CHECKPOINT_REFRESH_NANOS = Duration.ofSeconds(10).toNanos();
+  static final Duration CHECKPOINT_REFRESH = Duration.ofSeconds(10);
 
   /**
    * The maximum number of entries in one transaction. It also bounds entries without changes, which
@@ -71,10 +72,10 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   private static final int MAX_EMPTY_ENTRIES = 1_000;
 
   /** How long one call may spend on deleting stale lease records. */
-  private static final long CLEANUP_NANOS = Duration.ofMillis(500).toNanos();
+  private static final Duration CLEANUP = Duration.ofMillis(500);
 
   /** How long one call may work on a single entry before it throws a retriable exception. */
-  private static final long SLICE_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final Duration SLICE = Duration.ofSeconds(5);
 
   /** The conflict resolver does not probe the target's request size, so it stays well below it. */
   private static final int MAX_RESOLVER_BYTES = 512 << 10;
@@ -103,7 +104,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
   /** The sequence number in the checkpoint, or {@link #UNKNOWN} until it has been read. */
   private long applied = UNKNOWN;
 
-  private long lastResponseNanos;
+  private final Timer nextRefresh = Timer.expired(CHECKPOINT_REFRESH);
 
   /** Whether another applier has moved the checkpoint since {@link #wasOvertaken} was called. */
   private boolean overtaken;
@@ -263,7 +264,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       return;
     }
     if (entry.sequence() == 1) {
-      switch (backup.adoptKeys(entry, System.nanoTime() + SLICE_NANOS)) {
+      switch (backup.adoptKeys(entry, Timer.start(SLICE))) {
         case ADOPTED -> readCheckpoint();
         case NOTHING_TO_ADOPT -> {}
         case UNFINISHED ->
@@ -386,7 +387,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       SnapshotChunk chunk = EntryDecoder.chunk(entry);
       revisions.onChunk(chunk);
       checkHistory(entry);
-      long deadline = System.nanoTime() + SLICE_NANOS;
+      Timer deadline = Timer.start(SLICE);
       switch (chunks.apply(entry.sequence(), entry.isStart(), chunk, metadata, applied, deadline)) {
         case APPLIED -> updateApplied(entry.sequence(), entry.sequence());
         case CHECKPOINT_MOVED ->
@@ -426,7 +427,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
    * @param keyRepeats whether the batch ends only because the next entry changes one of its keys
    */
   private void flush(boolean keyRepeats) throws InterruptedException {
-    long deadline = System.nanoTime() + SLICE_NANOS;
+    Timer deadline = Timer.start(SLICE);
     while (lastAccepted > applied) {
       long start = System.nanoTime();
       boolean hasChanges = pending.changes().size() > 0;
@@ -451,7 +452,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
         case REFUSED -> {} // The next check finds the foreign write, or the next request is
           // smaller.
       }
-      if (revisions.isInSteps() && lastAccepted > applied && System.nanoTime() - deadline > 0) {
+      if (revisions.isInSteps() && lastAccepted > applied && deadline.isExpired()) {
         throw new UnansweredException("still applying entry " + (applied + 1) + " in steps");
       }
     }
@@ -481,8 +482,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
         && (lastAccepted - applied >= MAX_EMPTY_ENTRIES || idleTimer.due(System.nanoTime()))) {
       flush();
       idleTimer.wroteWithoutChanges();
-    } else if (applied == UNKNOWN
-        || System.nanoTime() - lastResponseNanos >= CHECKPOINT_REFRESH_NANOS) {
+    } else if (applied == UNKNOWN || nextRefresh.isExpired()) {
       readCheckpoint();
     }
     if (!hasReadLeases && applied > 0) {
@@ -518,9 +518,9 @@ public final class EtcdApplier implements StandbyApplier.Shared {
 
   /** Deletes the lease records that earlier transactions had no room for. */
   private void deleteStaleLeases() throws InterruptedException {
-    long deadline = System.nanoTime() + CLEANUP_NANOS;
+    Timer deadline = Timer.start(CLEANUP);
     ChangeSet none = new ChangeSet();
-    while (writer.hasStaleLeases() && applied > 0 && System.nanoTime() - deadline < 0) {
+    while (writer.hasStaleLeases() && applied > 0 && !deadline.isExpired()) {
       if (revisions.isPartial()) {
         return; // The next step would have to begin the entry again.
       }
@@ -592,7 +592,7 @@ public final class EtcdApplier implements StandbyApplier.Shared {
       LOG.debug("etcd {}: another applier has reached entry {} of {}", target, stored, checkpoint);
       overtaken = true;
     }
-    lastResponseNanos = System.nanoTime();
+    nextRefresh.reset();
     applied = stored;
     hasCheckpoint = exists;
     pending.dropUpTo(stored);

@@ -3,6 +3,7 @@ package io.picsou.etcd.replication.apply;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.RequestOp;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.keys.KeyInterval;
@@ -47,13 +48,6 @@ import java.util.List;
  * the attempt and its state, so repeating the call resumes the work. Not thread-safe.
  */
 public final class SnapshotChunkApplier {
-
-  /**
-   * A chunk that follows the previous one within this time is compared with the revision that the
-   * writer saw last. This saves the round trip for reading the checkpoint.
-   */
-  private static final long FRESH_NANOS = Duration.ofMillis(250).toNanos();
-
   /** How a call of {@link #apply} has ended. */
   public enum Result {
     /** This applier has finished the chunk, and the checkpoint has its sequence number. */
@@ -91,8 +85,11 @@ public final class SnapshotChunkApplier {
   /** The attempt in progress, or null if there is none. */
   private Attempt attempt;
 
-  /** Until when the next attempt may begin without reading the checkpoint. */
-  private long freshUntilNanos = System.nanoTime();
+  /**
+   * A chunk that follows the previous one within this time is compared with the revision that the
+   * writer saw last. This saves the round trip for reading the checkpoint.
+   */
+  private final Timer freshness = Timer.expired(Duration.ofMillis(250));
 
   /**
    * The sequence number of the last chunk that had to be retried because of a foreign write, or 0.
@@ -307,7 +304,6 @@ public final class SnapshotChunkApplier {
    * @param start whether it is the first chunk of a snapshot
    * @param metadata the entry's metadata about the source
    * @param applied the last sequence number that the caller knows to be applied
-   * @param deadline a value of {@link System#nanoTime}
    * @throws io.picsou.rsm.RsmException if the chunk would overwrite foreign keys
    */
   public Result apply(
@@ -316,16 +312,15 @@ public final class SnapshotChunkApplier {
       SnapshotChunk chunk,
       LeaseChanges metadata,
       long applied,
-      long deadline)
+      Timer deadline)
       throws InterruptedException {
 
     do {
       try {
         if (attempt == null || attempt.sequence != sequence) {
           attempt = null;
-          long now = System.nanoTime();
-          boolean fresh = !start && now - freshUntilNanos < 0;
-          freshUntilNanos = now;
+          boolean fresh = !start && !freshness.isExpired();
+          freshness.reset(Duration.ZERO);
           long stored =
               SinkCheckpoint.sequence(fresh ? writer.checkpoint() : writer.readCheckpoint());
           if (stored < applied || stored >= sequence) {
@@ -342,7 +337,7 @@ public final class SnapshotChunkApplier {
         Outcome outcome = attempt.step(SinkCheckpoint.sequence(writer.checkpoint()));
         if (attempt.state == State.FINISHED) {
           attempt = null;
-          freshUntilNanos = System.nanoTime() + FRESH_NANOS;
+          freshness.reset();
           return Result.APPLIED;
         }
         // After a lost response, an unchanged sequence number does not show whose step it was.
@@ -353,7 +348,7 @@ public final class SnapshotChunkApplier {
         // The target revision of this attempt was compacted. Start again at a newer one.
         attempt = null;
       }
-    } while (System.nanoTime() - deadline <= 0);
+    } while (!deadline.isExpired());
     return Result.UNFINISHED;
   }
 }

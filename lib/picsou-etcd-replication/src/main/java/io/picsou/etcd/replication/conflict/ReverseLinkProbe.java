@@ -9,6 +9,7 @@ import io.etcd.jetcd.api.WatchRequest;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.EtcdMember;
@@ -40,8 +41,8 @@ public final class ReverseLinkProbe {
   private final ByteString key;
   private boolean detected;
 
-  /** When the first unanswered probe was written, or 0. */
-  private long firstProbeNanos;
+  /** Runs from the first unanswered probe, or is null. */
+  private Timer unanswered;
 
   ReverseLinkProbe(EtcdConfig config, EtcdCaller target, String rsmId) {
     this.target = target;
@@ -64,19 +65,19 @@ public final class ReverseLinkProbe {
     // Write the probe on every call, because a source that has just started missed the earlier
     // ones.
     target.call(WHAT, Requests.txn(List.of(Requests.put(key, PROBE))));
-    long now = System.nanoTime();
-    if (firstProbeNanos == 0) {
-      firstProbeNanos = now;
+    if (unanswered == null) {
+      unanswered = Timer.start(TIMEOUT);
     }
-    while (!detected && System.nanoTime() - now < WAIT_PER_CALL.toNanos()) {
+    Timer call = Timer.start(WAIT_PER_CALL);
+    while (!detected && !call.isExpired()) {
       Thread.sleep(POLL_MILLIS);
       ByteString answer = target.get(WHAT, key, 0).getValue();
       detected = !answer.isEmpty() && !answer.equals(PROBE);
     }
-    if (!detected && System.nanoTime() - firstProbeNanos < TIMEOUT.toNanos()) {
+    if (!detected && !unanswered.isExpired()) {
       throw new UnansweredException("no source task that reads the target has answered yet");
     }
-    firstProbeNanos = 0;
+    unanswered = null;
     return detected;
   }
 
@@ -85,14 +86,12 @@ public final class ReverseLinkProbe {
    * answers while nobody polls the log. Only one thread may call {@link #listen}.
    */
   public static final class Responder implements StreamObserver<WatchResponse> {
-    private static final long RECONNECT_NANOS = Duration.ofSeconds(2).toNanos();
-
     private final EtcdMember member;
     private final ByteString probePrefix;
     private final ByteString logName;
     private volatile StreamObserver<WatchRequest> requests;
     private volatile boolean listening;
-    private long lastAttemptNanos = System.nanoTime() - RECONNECT_NANOS;
+    private final Timer reconnect = Timer.expired(Duration.ofSeconds(2));
 
     public Responder(EtcdMember member, String appliedPrefix, String rsmId) {
       this.member = member;
@@ -102,11 +101,10 @@ public final class ReverseLinkProbe {
 
     /** Opens the watch for probes, or reopens it after a failure. Call it regularly. */
     public void listen() {
-      long now = System.nanoTime();
-      if (listening || now - lastAttemptNanos < RECONNECT_NANOS) {
+      if (listening || !reconnect.isExpired()) {
         return;
       }
-      lastAttemptNanos = now;
+      reconnect.reset();
       listening = true;
       KeyInterval all = KeyInterval.ofPrefix(probePrefix);
       requests = member.watch().watch(this);

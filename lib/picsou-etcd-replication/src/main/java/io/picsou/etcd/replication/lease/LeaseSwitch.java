@@ -5,6 +5,7 @@ import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.RevisionEvents;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
@@ -22,7 +23,7 @@ public final class LeaseSwitch {
   public static final ByteString OFF = ByteString.copyFromUtf8("v1");
 
   /** How long a member's reads may lag behind a revision that its watch has delivered. */
-  private static final long TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
   private static final String REQUEST_DESCRIPTION = "reading whether the log replicates leases";
 
@@ -37,7 +38,7 @@ public final class LeaseSwitch {
    */
   private KeyValue current;
 
-  private Long laggingSinceNanos;
+  private Timer lag;
 
   public LeaseSwitch(EtcdCaller source, ByteString key) {
     this.source = source;
@@ -103,16 +104,15 @@ public final class LeaseSwitch {
    */
   private void requireRevision(long wanted, long reached) {
     if (reached >= wanted) {
-      laggingSinceNanos = null;
+      lag = null;
       return;
     }
-    long now = System.nanoTime();
-    if (laggingSinceNanos == null) {
-      laggingSinceNanos = now;
+    if (lag == null) {
+      lag = Timer.start(TIMEOUT);
     }
     String why = "the member is at revision %s, but its watch showed %s".formatted(reached, wanted);
-    if (now - laggingSinceNanos > TIMEOUT_NANOS) {
-      laggingSinceNanos = null;
+    if (lag.isExpired()) {
+      lag = null;
       throw new HistoryUnavailableException(why, why);
     }
     throw new UnansweredException(why);

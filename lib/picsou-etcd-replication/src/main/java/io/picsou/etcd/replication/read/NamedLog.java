@@ -1,5 +1,6 @@
 package io.picsou.etcd.replication.read;
 
+import io.picsou.common.Timer;
 import io.picsou.core.entry.Entry;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.RevisionEvents;
@@ -44,9 +45,8 @@ final class NamedLog implements AutoCloseable {
    * How long the watch is delayed for the startup check of the snapshot marker. That check may
    * choose a snapshot over a long history, whose replay would slow down the member's clients.
    */
-  private static final long STARTUP_CHECK_TIMEOUT_NANOS = Duration.ofSeconds(10).toNanos();
+  private final Timer startupCheck = Timer.start(Duration.ofSeconds(10));
 
-  private final long openedNanos = System.nanoTime();
   private final EtcdConfig config;
   private final String name;
   private final MemberWatch watch;
@@ -254,7 +254,7 @@ final class NamedLog implements AutoCloseable {
   }
 
   private boolean delaysWatch() {
-    return snapshotsEnabled && System.nanoTime() - openedNanos < STARTUP_CHECK_TIMEOUT_NANOS;
+    return snapshotsEnabled && !startupCheck.isExpired();
   }
 
   private void pause(Duration timeout) throws InterruptedException {

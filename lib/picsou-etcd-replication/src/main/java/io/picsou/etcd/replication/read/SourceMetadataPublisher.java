@@ -6,6 +6,7 @@ import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.TxnRequest;
+import io.picsou.common.Timer;
 import io.picsou.core.entry.Header;
 import io.picsou.etcd.client.RevisionEvents;
 import io.picsou.etcd.client.connection.KvClient;
@@ -56,8 +57,6 @@ final class SourceMetadataPublisher {
   /** Limits the value, and thus its entry, to about 200 kB. */
   private static final int MAX_PENDING = 8_000;
 
-  private static final long RETRY_NANOS = Duration.ofSeconds(10).toNanos();
-
   private final KvClient source;
   private final LeaseClient leases;
   private final StatusPoller status;
@@ -67,7 +66,7 @@ final class SourceMetadataPublisher {
   private final Set<Long> pending = new LinkedHashSet<>();
   private long pendingUpTo;
   private long reportedBytes = StandbyHealth.MIN_SOURCE_BYTES;
-  private long retryAtNanos = System.nanoTime();
+  private final Timer retry = Timer.expired(Duration.ofSeconds(10));
   private boolean failing;
 
   SourceMetadataPublisher(KvClient source, String appliedPrefix, String logName) {
@@ -126,7 +125,7 @@ final class SourceMetadataPublisher {
    * the keys matter more than their TTLs.
    */
   void write() throws InterruptedException {
-    if (System.nanoTime() - retryAtNanos < 0) {
+    if (!retry.isExpired()) {
       return;
     }
     try {
@@ -134,7 +133,7 @@ final class SourceMetadataPublisher {
       writeSize();
       failing = false;
     } catch (RsmException e) {
-      retryAtNanos = System.nanoTime() + RETRY_NANOS;
+      retry.reset();
       if (!failing) {
         LOG.warn(
             "{}. Unless another source of log {} writes the TTLs of leases, a promotion has to"

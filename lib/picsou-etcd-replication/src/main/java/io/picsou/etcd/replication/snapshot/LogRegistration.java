@@ -1,6 +1,7 @@
 package io.picsou.etcd.replication.snapshot;
 
 import com.google.protobuf.ByteString;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.SettingValues;
 import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.lease.LeaseSwitch;
@@ -17,7 +18,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class LogRegistration {
   private static final Logger LOG = LoggerFactory.getLogger(LogRegistration.class);
-  private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
 
   /** How often one call tries to write while other replicas change the keys. */
   private static final int ATTEMPTS = 3;
@@ -43,7 +43,7 @@ public final class LogRegistration {
   /** Whether the prefixes have changed, and no snapshot would copy their existing keys. */
   private boolean lacksSnapshot;
 
-  private long retryAtNanos = System.nanoTime();
+  private final Timer retry = Timer.expired(Duration.ofSeconds(5));
 
   /**
    * Creates the registration without contacting etcd.
@@ -95,7 +95,7 @@ public final class LogRegistration {
    * @throws RsmException if this reader is new, and another log was faster to take the name
    */
   public void write() throws InterruptedException {
-    if (written || System.nanoTime() - retryAtNanos < 0) {
+    if (written || !retry.isExpired()) {
       return;
     }
     try {
@@ -103,7 +103,7 @@ public final class LogRegistration {
         written = tryWrite();
       }
     } catch (RsmException e) {
-      retryAtNanos = System.nanoTime() + RETRY_NANOS;
+      retry.reset();
       state = null;
       written = !e.retriable();
       if (written && !setting.equals("false")) {

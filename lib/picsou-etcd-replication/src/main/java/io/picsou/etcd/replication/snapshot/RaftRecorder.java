@@ -2,6 +2,7 @@ package io.picsou.etcd.replication.snapshot;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.TxnRequest;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.replication.history.RaftPosition;
@@ -23,7 +24,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class RaftRecorder {
   private static final Logger LOG = LoggerFactory.getLogger(RaftRecorder.class);
-  private static final long RETRY_NANOS = Duration.ofSeconds(5).toNanos();
 
   /**
    * The Raft log of a young cluster is so short that a few logins after a restore would pass its
@@ -54,7 +54,7 @@ public final class RaftRecorder {
 
   private RaftPosition offsetPosition;
 
-  private long retryAtNanos = System.nanoTime();
+  private final Timer retry = Timer.expired(Duration.ofSeconds(5));
 
   /**
    * Creates the recorder without contacting etcd.
@@ -96,7 +96,7 @@ public final class RaftRecorder {
    *     there is none. Only such a watch proves that the cluster has lost nothing that was read
    */
   public void update(long watch) throws InterruptedException {
-    if (watch == 0 || watch == checkedWatch || refused || System.nanoTime() - retryAtNanos < 0) {
+    if (watch == 0 || watch == checkedWatch || refused || !retry.isExpired()) {
       return;
     }
     try {
@@ -107,7 +107,7 @@ public final class RaftRecorder {
     } catch (UnansweredException e) {
       return; // The next call resumes the request.
     } catch (RsmException e) {
-      retryAtNanos = System.nanoTime() + RETRY_NANOS;
+      retry.reset();
       refused = !e.retriable();
       if (refused) {
         LOG.warn(

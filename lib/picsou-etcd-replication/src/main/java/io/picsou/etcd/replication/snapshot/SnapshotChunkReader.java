@@ -2,6 +2,7 @@ package io.picsou.etcd.replication.snapshot;
 
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.keys.KeyIntervals;
@@ -31,7 +32,6 @@ final class SnapshotChunkReader {
   private static final Duration FUTURE_REVISION_TIMEOUT = Duration.ofSeconds(5);
 
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotChunkReader.class);
-  private static final long PROGRESS_LOG_NANOS = Duration.ofSeconds(10).toNanos();
 
   private final ScanThrottle throttle = new ScanThrottle();
 
@@ -51,13 +51,13 @@ final class SnapshotChunkReader {
 
   private long requestedNanos;
 
-  /** When the member first reported the revision as a future one, or 0. */
-  private long futureSinceNanos;
+  /** Runs from the member's first report of the revision as a future one, or is null. */
+  private Timer futureRevision;
 
   /** Null if the current snapshot started before this reader. */
   private ScanEstimate estimate;
 
-  private long loggedNanos;
+  private final Timer nextLog = Timer.start(Duration.ofSeconds(10));
 
   SnapshotChunkReader(KvClient requests, String rsmId, KeyIntervals replicatedKeys) {
     this.requests = requests;
@@ -102,27 +102,25 @@ final class SnapshotChunkReader {
     long now = System.nanoTime();
     if (marker.isFirst()) {
       estimate = new ScanEstimate(now);
-      loggedNanos = now;
+      nextLog.reset();
     }
     if (marker.isEnd() || marker.isPaced() || estimate == null) {
       return;
     }
     estimate.done(chunk.items().size());
-    String remaining =
-        now - loggedNanos < PROGRESS_LOG_NANOS ? null : estimate.text(pages.keysLeft(), now);
+    String remaining = nextLog.isExpired() ? estimate.text(pages.keysLeft(), now) : null;
     if (remaining != null) {
       LOG.info("log {} has a snapshot under way: {}", rsmId, remaining);
-      loggedNanos = now;
+      nextLog.reset();
     }
   }
 
   /** A watch may show a revision a moment before it can be read. */
   private boolean mayStillReachRevision() {
-    long now = System.nanoTime();
-    if (futureSinceNanos == 0) {
-      futureSinceNanos = now;
+    if (futureRevision == null) {
+      futureRevision = Timer.start(FUTURE_REVISION_TIMEOUT);
     }
-    return now - futureSinceNanos < FUTURE_REVISION_TIMEOUT.toNanos();
+    return !futureRevision.isExpired();
   }
 
   private RangeResponse send(Supplier<RangeRequest> request) throws InterruptedException {
@@ -133,7 +131,7 @@ final class SnapshotChunkReader {
     try {
       RangeResponse response = requests.range("reading keys", pendingRequest);
       pendingRequest = null;
-      futureSinceNanos = 0;
+      futureRevision = null;
       Thread.sleep(throttle.pauseAfter(System.nanoTime() - requestedNanos).toMillis());
       return response;
     } catch (RsmException e) {

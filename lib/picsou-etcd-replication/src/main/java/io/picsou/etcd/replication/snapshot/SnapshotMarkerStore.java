@@ -6,6 +6,7 @@ import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
 import io.etcd.jetcd.api.TxnRequest;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.RevisionEvents;
@@ -36,9 +37,6 @@ import org.slf4j.LoggerFactory;
 public final class SnapshotMarkerStore {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotMarkerStore.class);
 
-  /** The backoff after a marker could not be written. */
-  private static final long RETRY_NANOS = Duration.ofMillis(500).toNanos();
-
   private final EtcdCaller requests;
   private final String rsmId;
   private final ByteString markerKey;
@@ -49,7 +47,9 @@ public final class SnapshotMarkerStore {
   private final KeyInterval checkpoints;
   private final boolean refusesSinks;
   private final Duration refusalTimeout;
-  private long retryAtNanos = System.nanoTime();
+
+  /** The backoff after a marker could not be written. */
+  private final Timer retry = Timer.expired(Duration.ofMillis(500));
 
   /** Why this replica may not write, according to the last state that was read, or null. */
   private volatile RsmException conflict;
@@ -57,8 +57,8 @@ public final class SnapshotMarkerStore {
   /** Why this replica's last marker was permanently refused, or null. */
   private RsmException refusal;
 
-  /** When this replica started to wait for the marker of another one, or 0. */
-  private long refusedNanos;
+  /** Runs while this replica waits for the marker of another one, or is null. */
+  private Timer refused;
 
   SnapshotMarkerStore(
       EtcdConfig config, EtcdCaller requests, String rsmId, LogOwnership ownership) {
@@ -306,7 +306,7 @@ public final class SnapshotMarkerStore {
   /** Like {@link #write(ByteString, long)}, with further conditions and operations. */
   boolean write(ByteString marker, long expectedRevision, TxnRequest more)
       throws InterruptedException {
-    if (System.nanoTime() - retryAtNanos < 0) {
+    if (!retry.isExpired()) {
       return false;
     }
     try {
@@ -322,7 +322,7 @@ public final class SnapshotMarkerStore {
       refusal = null;
       return true;
     } catch (RsmException e) {
-      retryAtNanos = System.nanoTime() + RETRY_NANOS;
+      retry.reset();
       if (!e.retriable()) {
         if (refusal == null) {
           LOG.warn("{}. Snapshots of log {} depend on its other sources", e.getMessage(), rsmId);
@@ -339,11 +339,9 @@ public final class SnapshotMarkerStore {
    */
   void failIfRefusedTooLong() {
     if (refusal != null) {
-      long now = System.nanoTime();
-      if (refusedNanos == 0) {
-        refusedNanos = now;
-      }
-      if (now - refusedNanos > refusalTimeout.toNanos()) {
+      if (refused == null) {
+        refused = Timer.start(refusalTimeout);
+      } else if (refused.isExpired()) {
         throw refusal;
       }
     }
@@ -351,7 +349,7 @@ public final class SnapshotMarkerStore {
 
   /** Records that a marker of any replica was read, which resets that timeout. */
   void onMarkerRead() {
-    refusedNanos = 0;
+    refused = null;
   }
 
   /** Describes what a replica that has lost its offset is waiting for. */

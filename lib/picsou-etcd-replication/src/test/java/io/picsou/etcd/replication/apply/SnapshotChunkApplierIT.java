@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
+import io.picsou.common.Timer;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Header;
@@ -135,7 +136,7 @@ class SnapshotChunkApplierIT extends SharedMemberFixture {
       SnapshotChunkApplier applier =
           new SnapshotChunkApplier(
               config, writer, foreignKeys, guard, ReservedKeys.of(keys.prefix()), keys);
-      long expired = System.nanoTime();
+      Timer expired = Timer.start(Duration.ZERO);
 
       Result result = applier.apply(START, true, chunk, new LeaseChanges(), 0, expired);
       assertThat(result).isEqualTo(Result.UNFINISHED);

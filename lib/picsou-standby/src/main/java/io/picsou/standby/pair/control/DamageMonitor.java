@@ -1,10 +1,10 @@
 package io.picsou.standby.pair.control;
 
+import io.picsou.common.Time;
 import io.picsou.standby.failover.RepairNeededException;
 import io.picsou.standby.pair.control.LinkRepair.Damage;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Time;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import java.time.Duration;
 import java.util.Collection;

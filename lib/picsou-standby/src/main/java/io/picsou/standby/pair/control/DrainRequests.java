@@ -1,5 +1,6 @@
 package io.picsou.standby.pair.control;
 
+import io.picsou.common.Time;
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.etcd.replication.drain.DrainRequest;
 import io.picsou.rsm.RsmException;
@@ -7,7 +8,6 @@ import io.picsou.standby.failover.Replication;
 import io.picsou.standby.failover.Site;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Time;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import java.time.Duration;
 import java.util.Map;

@@ -1,5 +1,6 @@
 package io.picsou.standby.pair.control;
 
+import io.picsou.common.Timer;
 import io.picsou.common.connect.OffsetLinkSetting;
 import io.picsou.etcd.replication.records.RoleRecord;
 import io.picsou.rsm.RsmException;
@@ -8,7 +9,6 @@ import io.picsou.standby.failover.Replication.Position;
 import io.picsou.standby.failover.SiteStatus;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Time;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import io.picsou.standby.planner.Request;
 import io.picsou.standby.planner.Step;
@@ -236,12 +236,12 @@ final class FileDeployment implements Deployment {
 
   private void awaitChanges(int count) throws InterruptedException {
     int fewest = count;
-    Duration deadline = Time.SYSTEM.now().plus(session.timeout());
+    Timer deadline = Timer.start(session.timeout());
     for (List<String> pending = findPending(); !pending.isEmpty(); pending = findPending()) {
       if (pending.size() < fewest) {
         fewest = pending.size();
-        deadline = Time.SYSTEM.now().plus(session.timeout());
-      } else if (Time.SYSTEM.now().compareTo(deadline) >= 0) {
+        deadline.reset();
+      } else if (deadline.isExpired()) {
         throw RsmException.fatal(
             "The files in %s were not deployed within %s s. Clients may keep using %s. Deploy the files, prune the connectors that have none, and repeat this command, which continues. Still needed:%n* %s"
                 .formatted(
@@ -250,7 +250,7 @@ final class FileDeployment implements Deployment {
                     link.from().name(),
                     String.join(System.lineSeparator() + "* ", pending)));
       }
-      Time.SYSTEM.sleep(POLL_INTERVAL);
+      deadline.sleep(POLL_INTERVAL);
     }
   }
 

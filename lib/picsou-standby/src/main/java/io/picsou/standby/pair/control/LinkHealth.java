@@ -1,11 +1,11 @@
 package io.picsou.standby.pair.control;
 
+import io.picsou.common.Time;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.failover.Replication;
 import io.picsou.standby.failover.Replication.Position;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
-import io.picsou.standby.pair.model.Time;
 import io.picsou.standby.pair.planner.Action.Result;
 import io.picsou.standby.pair.planner.Action.Verdict;
 import io.picsou.standby.pair.planner.ConnectorPlanner;

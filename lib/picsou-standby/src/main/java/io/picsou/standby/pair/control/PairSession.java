@@ -1,5 +1,6 @@
 package io.picsou.standby.pair.control;
 
+import io.picsou.common.Time;
 import io.picsou.etcd.client.connection.LeaseClient;
 import io.picsou.etcd.replication.records.LinkId;
 import io.picsou.etcd.replication.records.RoleRecord;
@@ -25,7 +26,6 @@ import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.model.ProgressOutput;
-import io.picsou.standby.pair.model.Time;
 import io.picsou.standby.pair.planner.Goal;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import io.picsou.standby.pair.rest.RestSecurity;

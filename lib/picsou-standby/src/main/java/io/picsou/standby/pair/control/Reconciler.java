@@ -1,5 +1,7 @@
 package io.picsou.standby.pair.control;
 
+import io.picsou.common.Time;
+import io.picsou.common.Timer;
 import io.picsou.etcd.replication.records.DrainReport;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.pair.model.Background;
@@ -8,7 +10,6 @@ import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.model.ProgressOutput;
-import io.picsou.standby.pair.model.Time;
 import io.picsou.standby.pair.planner.Action;
 import io.picsou.standby.pair.planner.Action.Call;
 import io.picsou.standby.pair.planner.Action.Result;
@@ -129,7 +130,7 @@ public final class Reconciler {
   private boolean stopUnlessReached(Call stop, Goal goal, StandbyAccess standby)
       throws InterruptedException {
     changes.add(stop);
-    Duration overdueAt = time.now().plus(ConnectCluster.OPTIONAL_TIMEOUT);
+    Timer overdue = time.timer(ConnectCluster.OPTIONAL_TIMEOUT);
     Background<Call> request =
         new Background<>(() -> {
           workers.change(link, stop);
@@ -137,9 +138,7 @@ public final class Reconciler {
         });
     try {
       while (request.poll(POLL_INTERVAL).isEmpty()) {
-        if (time.now().compareTo(overdueAt) >= 0
-            && keepsHolding(goal, standby)
-            && !request.isDone()) {
+        if (overdue.isExpired() && keepsHolding(goal, standby) && !request.isDone()) {
           // A request to resume would hang as well, or overtake this one.
           changes.remove(changes.size() - 1);
           out.say(

@@ -6,6 +6,8 @@ import com.fasterxml.jackson.core.type.TypeReference;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import io.picsou.common.Time;
+import io.picsou.common.Timer;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.failover.Liveness;
 import io.picsou.standby.pair.rest.ConnectClient;
@@ -308,13 +310,13 @@ public final class ConnectCluster {
     // This waits for any rebalance, which would fail the next request too.
     send(ofConnector, retryTimeout());
     for (boolean isRepeated = false; ; isRepeated = true) {
-      Duration start = Time.SYSTEM.now();
+      Timer attempt = Timer.start(REQUEST_TIMEOUT);
       try {
         return send(Request.get(connectorPath(name) + "/offsets"), VALIDATION_TIMEOUT)
             .isServerError();
       } catch (RsmException e) {
         // A consumer with the wrong protocol hangs. An earlier failure may be a worker's restart.
-        boolean hasHung = Time.SYSTEM.now().minus(start).compareTo(REQUEST_TIMEOUT) >= 0;
+        boolean hasHung = attempt.isExpired();
         boolean workersAnswer = send(ofConnector, retryTimeout()).isSuccess();
         if (hasHung || isRepeated) {
           return workersAnswer;
@@ -369,7 +371,7 @@ public final class ConnectCluster {
     ConnectClient client = clientOf(worker);
     Duration start = Time.SYSTEM.now();
     while (true) {
-      Duration attempt = Time.SYSTEM.now();
+      Timer attempt = Timer.start(REQUEST_TIMEOUT);
       try {
         client.retry(
             ConnectClient.PING,
@@ -378,12 +380,11 @@ public final class ConnectCluster {
             reason -> {});
         return "";
       } catch (UnreachableException e) {
-        Duration now = Time.SYSTEM.now();
-        boolean hasTimedOut = now.minus(attempt).compareTo(REQUEST_TIMEOUT) >= 0;
+        boolean hasTimedOut = attempt.isExpired();
         if (e.isTemporary() && !hasTimedOut) {
           notReady.add(worker);
         }
-        if (!hasTimedOut || now.minus(start).compareTo(contactTimeout()) >= 0) {
+        if (!hasTimedOut || Time.SYSTEM.now().minus(start).compareTo(contactTimeout()) >= 0) {
           return e.getMessage();
         }
       }

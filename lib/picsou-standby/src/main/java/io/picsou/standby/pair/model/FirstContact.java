@@ -1,5 +1,6 @@
 package io.picsou.standby.pair.model;
 
+import io.picsou.common.Time;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;

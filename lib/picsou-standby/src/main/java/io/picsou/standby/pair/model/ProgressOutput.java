@@ -1,5 +1,6 @@
 package io.picsou.standby.pair.model;
 
+import io.picsou.common.Time;
 import io.picsou.etcd.client.scan.ProgressListener;
 import io.picsou.standby.failover.Operator;
 import java.io.PrintWriter;

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.google.common.base.Throwables;
 import com.google.common.collect.Comparators;
+import io.picsou.common.Timer;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.ProtocolException;
@@ -107,20 +108,19 @@ public final class ConnectClient {
   public RestResponse retry(
       Request request, Duration limit, Predicate<RestResponse> temporary, Consumer<String> waiting)
       throws UnreachableException, InterruptedException {
-    long start = System.nanoTime();
+    Timer deadline = Timer.start(limit);
 
     while (true) {
       String reason;
       Duration pause = RETRY_BACKOFF;
       try {
         RestResponse response = send(request);
-        if (!temporary.test(response) || System.nanoTime() - start > limit.toNanos()) {
+        if (!temporary.test(response) || deadline.isExpired()) {
           return response;
         }
         reason = response.error();
       } catch (UnreachableException e) {
-        Duration left = limit.minusNanos(System.nanoTime() - start);
-        if (!e.isTemporary() || e.retryAfter().compareTo(left) > 0) {
+        if (!e.isTemporary() || deadline.elapsed().plus(e.retryAfter()).compareTo(limit) > 0) {
           throw e;
         }
         reason = e.getMessage();

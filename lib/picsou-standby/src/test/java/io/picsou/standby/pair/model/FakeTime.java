@@ -2,6 +2,7 @@ package io.picsou.standby.pair.model;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.common.Time;
 import java.time.Duration;
 
 /** A clock that advances only while the code under test sleeps. */
@@ -16,8 +17,8 @@ public final class FakeTime implements Time {
   }
 
   @Override
-  public Duration now() {
-    return now;
+  public long nanoseconds() {
+    return now.toNanos();
   }
 
   @Override

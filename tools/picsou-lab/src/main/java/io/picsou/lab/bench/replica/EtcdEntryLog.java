@@ -1,12 +1,14 @@
 package io.picsou.lab.bench.replica;
 
 import com.google.protobuf.ByteString;
+import io.picsou.common.Timer;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.replication.apply.EtcdApplier;
 import io.picsou.lab.bench.workload.EtcdClient;
 import io.picsou.rsm.EntryApplier;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -99,18 +101,16 @@ final class EtcdEntryLog {
 
   /** Polls the checkpoint that another receiver's applier writes to the cluster. */
   private static final class Following implements EntryLog {
-    /** Reads are rate-limited, because each linearizable read involves the cluster's leader. */
-    private static final long POLL_INTERVAL_NANOS = 10_000_000;
-
     private final EtcdClient member;
     private final ByteString checkpointKey;
     private long applied;
-    private long polledNanos;
+
+    /** Reads are rate-limited, because each linearizable read involves the cluster's leader. */
+    private final Timer nextPoll = Timer.expired(Duration.ofMillis(10));
 
     Following(EtcdPlan plan) {
       member = new EtcdClient(plan.endpoints().get(0));
       checkpointKey = ByteString.copyFromUtf8(EtcdConfig.DEFAULT_APPLIED_PREFIX + plan.log());
-      polledNanos = System.nanoTime() - POLL_INTERVAL_NANOS;
     }
 
     @Override
@@ -118,9 +118,8 @@ final class EtcdEntryLog {
 
     @Override
     public long force(long last) {
-      long now = System.nanoTime();
-      if (applied < last && now - polledNanos >= POLL_INTERVAL_NANOS) {
-        polledNanos = now;
+      if (applied < last && nextPoll.isExpired()) {
+        nextPoll.reset();
         applied =
             member
                 .get(checkpointKey)

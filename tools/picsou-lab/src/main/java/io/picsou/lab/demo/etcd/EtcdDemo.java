@@ -3,6 +3,7 @@ package io.picsou.lab.demo.etcd;
 import io.picsou.cli.process.ErrorReport;
 import io.picsou.cli.process.Interruption;
 import io.picsou.cli.process.TemporaryFiles;
+import io.picsou.common.Timer;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -68,15 +69,14 @@ public final class EtcdDemo {
   private String supervise(Interruption interruption) throws InterruptedException {
     FutureTask<Void> task = new FutureTask<>(this::play);
     Thread thread = new Thread(task, "demo");
-    long start = System.nanoTime();
+    Timer deadline = Timer.start(options.limit());
     thread.start();
     try {
       while (!task.isDone()) {
         if (interruption.requested()) {
           return "The demo was interrupted.";
         }
-        if (!staying
-            && Duration.ofNanos(System.nanoTime() - start).compareTo(options.limit()) > 0) {
+        if (!staying && deadline.isExpired()) {
           return "The demo has not finished after %s s. On a slow machine, raise --limit."
               .formatted(options.limit().toSeconds());
         }
