@@ -15,7 +15,6 @@ import io.picsou.connect.sink.topic.RecordDecoder;
 import io.picsou.connect.sink.topic.TopicLog;
 import io.picsou.core.entry.Frame;
 import io.picsou.log.CopyOfLog;
-import io.picsou.log.LockedLogException;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.SetBackException;
@@ -51,8 +50,8 @@ import org.slf4j.LoggerFactory;
 abstract class ApplierSinkTask extends ReplicaSinkTask {
   private record Unread(Frame entries, SinkRecord record) {}
 
-  /** An open target, and the ID of the state machine for which it was opened. */
-  private record Target(EntryApplier applier, String rsm) {}
+  /** An open applier, and the ID of the state machine for which it was opened. */
+  private record Opened(EntryApplier applier, String rsm) {}
 
   /** How long the worker may poll before it calls {@link #put} without records. */
   static final Duration POLL_TIMEOUT = Duration.ofSeconds(1);
@@ -79,27 +78,18 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   /** The records that have arrived since the target last answered. */
   private final List<Unread> unread = new ArrayList<>();
 
-  private AbstractConfig config;
+  private SinkTarget target;
 
   /** This is null until the open target has shown which entry it needs. */
   private PartitionCursor cursor;
 
-  /** The target is opened on demand. */
-  private volatile Optional<Target> opened = Optional.empty();
+  /** The applier is opened on demand. */
+  private volatile Optional<Opened> opened = Optional.empty();
 
   /** Whether the target keeps its complete copy, although a snapshot has begun after a gap. */
   private boolean awaitsSnapshotEnd;
 
   private boolean isEmbedded;
-  private GapPolicy gaps;
-
-  ApplierSinkTask(ConnectorSettings settings) {
-    this(settings, System::nanoTime);
-  }
-
-  ApplierSinkTask(ConnectorSettings settings, LongSupplier nanoTime) {
-    this(settings, 0, nanoTime);
-  }
 
   /**
    * Creates the task of one replica.
@@ -115,35 +105,8 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     this.retry = new ReplicaRetry(nanoTime);
   }
 
-  /**
-   * Opens the target. It must not wait for a server to respond.
-   *
-   * @param rsm the ID of the state machine that the entries come from. It is empty while the ID is
-   *     unknown, and no entries are applied during that time
-   */
-  abstract EntryApplier open(AbstractConfig parsed, String rsm) throws InterruptedException;
-
-  /**
-   * Called when the task starts, before any record has arrived, with the arguments of {@link
-   * #open}.
-   */
-  void prepare(AbstractConfig parsed, String rsm) {}
-
-  /**
-   * Returns whether the target compares entries that it has already. It then gets every record, and
-   * none is committed before it has.
-   */
-  boolean comparesRepeats() {
-    return false;
-  }
-
-  /**
-   * Returns what to do about entries that the partition lacks. It is called once, when the task
-   * starts.
-   */
-  GapPolicy newGapPolicy() {
-    return new GapPolicy();
-  }
+  /** Called when the task starts, before any record has arrived. */
+  abstract SinkTarget newTarget(AbstractConfig config);
 
   /** Returns whether the task may still find its next entry at an earlier offset. */
   private boolean isLookingBack() {
@@ -174,19 +137,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
    */
   @Override
   final double position() {
-    return gaps.sharesTarget() ? Double.NaN : taskMetrics.durable();
-  }
-
-  /** Returns the remedy if a failure is a stall that ends with its cause. */
-  Optional<String> remedyWhileWaiting(RsmException failure) {
-    return failure instanceof LockedLogException
-        ? Optional.of("The task waits for the lock. If a frozen worker holds it, kill that worker.")
-        : Optional.empty();
-  }
-
-  /** Returns what an operator must know although the target accepts entries, or null. */
-  String targetProblem() {
-    return null;
+    return target.isShared() ? Double.NaN : taskMetrics.durable();
   }
 
   /**
@@ -205,15 +156,9 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
         && !first.isStart();
   }
 
-  /** Called when the task has closed its target because of a failure, and will open it again. */
-  void onClosed(RuntimeException failure) {}
-
-  /** Called after each batch that the task has processed without a failure. */
-  void afterBatch() throws InterruptedException {}
-
   /** Makes the target record all entries that it has accepted, including those without changes. */
   final void flushTarget() throws InterruptedException {
-    Optional<Target> current = opened;
+    Optional<Opened> current = opened;
     if (cursor != null && current.isPresent()) {
       current.get().applier().flush();
     }
@@ -221,11 +166,10 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
 
   @Override
   public final void start(Map<String, String> props) {
-    config = settings.parse(props);
+    AbstractConfig config = settings.parse(props);
     isEmbedded = TaskHost.isEmbedded(props);
-    gaps = newGapPolicy();
+    target = newTarget(config);
     startReading(props, config.getString(RsmSettings.ID));
-    prepare(config, decoder.rsm());
   }
 
   @Override
@@ -235,7 +179,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   }
 
   private void forgetTarget() {
-    log = new TopicLog(FRAME_BYTES, comparesRepeats());
+    log = new TopicLog(FRAME_BYTES, target.comparesRepeats());
     cursor = null;
     gapTimer.reset();
   }
@@ -250,7 +194,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     }
     try {
       advance();
-      afterBatch();
+      target.afterBatch();
       retry.onSuccess(opened.map(each -> each.applier().applied()).orElse(0L), consumer.highest());
       publishProgress();
       if (retry.reason().isEmpty()) {
@@ -275,7 +219,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   }
 
   private void retryOrFail(RsmException failure) {
-    Optional<String> remedy = isEmbedded ? Optional.empty() : remedyWhileWaiting(failure);
+    Optional<String> remedy = isEmbedded ? Optional.empty() : target.remedyWhileWaiting(failure);
     if (remedy.isPresent()) {
       stall(failure.getMessage() + ". " + remedy.get());
     } else if (failure.retriable()) {
@@ -292,9 +236,9 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     if (replicas <= 1) {
       throw failure;
     }
-    long applied = opened.map(target -> target.applier().applied()).orElse(taskMetrics.durable());
+    long applied = opened.map(each -> each.applier().applied()).orElse(taskMetrics.durable());
     retry.onFailure(consumer.partition(), failure, applied);
-    if (comparesRepeats()) {
+    if (target.comparesRepeats()) {
       retry.keepForComparison(log);
     }
     try {
@@ -310,7 +254,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
       try {
         closeDestination();
       } finally {
-        onClosed(failure);
+        target.onClosed(failure);
       }
     }
   }
@@ -362,21 +306,22 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
         && opened.isEmpty()) {
       return;
     }
-    EntryApplier target = openTarget();
-    target.keepUp();
+    EntryApplier applier = openApplier();
+    applier.keepUp();
     if (cursor == null) {
-      retry.compareAgain(target);
+      retry.compareAgain(applier);
       cursor =
-          new PartitionCursor(consumer, target.applied() + 1, overlap(), gaps::showsReadySnapshot);
+          new PartitionCursor(
+              consumer, applier.applied() + 1, overlap(), target::showsReadySnapshot);
       cursor.rewind();
     } else if (cursor.isSearching()) {
-      target.flush(); // Other replicas may wait for entries that this one has deferred.
-      gaps.refreshTarget();
+      applier.flush(); // Other replicas may wait for entries that this one has deferred.
+      target.refresh();
     }
-    if (target instanceof CopyOfLog copy) {
+    if (applier instanceof CopyOfLog copy) {
       unread.forEach(each -> copy.requireLog(fingerprint(each.record())));
     }
-    cursor.advanceTo(target.applied() + 1);
+    cursor.advanceTo(applier.applied() + 1);
     for (Unread each : unread) {
       if (cursor.readAcrossGaps(each.entries(), each.record())) {
         log.append(each.entries(), each.record());
@@ -384,7 +329,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     }
     unread.clear();
     log.endFrame();
-    apply(target);
+    apply(applier);
     cursor.endBatch();
     awaitsSnapshotEnd = false;
     Optional<Gap> gap = cursor.gap();
@@ -394,17 +339,17 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     if (cursor.isSearching() && !cursor.hasSeenEnd()) {
       context.timeout(SEARCH_POLL_TIMEOUT.toMillis());
     }
-    checkIdlePartition(target.applied());
+    checkIdlePartition(applier.applied());
   }
 
   private int overlap() {
-    return comparesRepeats() ? 1 : 0;
+    return target.comparesRepeats() ? 1 : 0;
   }
 
   private void awaitEntry(Gap gap) throws InterruptedException {
     Duration waited = gapTimer.waited(gap, nanoTime.getAsLong());
-    boolean hasPeers = gaps.sharesTarget() && !consumer.isOrdered();
-    GapPolicy.Decision decision = gaps.awaitEntry(cursor, gap, waited, hasPeers);
+    boolean hasPeers = target.isShared() && !consumer.isOrdered();
+    GapPolicy.Decision decision = GapPolicy.awaitEntry(target, cursor, gap, waited, hasPeers);
     awaitsSnapshotEnd = decision == GapPolicy.Decision.AWAIT_SNAPSHOT_END;
     // One of several replicas keeps waiting, because the entry may still come.
     if (decision == GapPolicy.Decision.MISSING && replicas <= 1 && givesUp(hasPeers, waited)) {
@@ -418,8 +363,8 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
       retry.reason().ifPresent(taskMetrics::setStallReason);
     } else if (cursor == null || !cursor.isSearching()) {
       opened.ifPresentOrElse(
-          target -> taskMetrics.succeeded(target.applier().applied()), taskMetrics::idle);
-      taskMetrics.setProblem(dropped.problem() == null ? targetProblem() : dropped.problem());
+          each -> taskMetrics.succeeded(each.applier().applied()), taskMetrics::idle);
+      taskMetrics.setProblem(dropped.problem() == null ? target.problem() : dropped.problem());
     } else if (cursor.gap().isPresent()) {
       String waiting =
           awaitsSnapshotEnd
@@ -437,17 +382,17 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     }
   }
 
-  /** Returns the target, and reopens it when the first record reveals the state machine's ID. */
-  private EntryApplier openTarget() throws InterruptedException {
+  /** Returns the applier, and reopens it when the first record reveals the state machine's ID. */
+  private EntryApplier openApplier() throws InterruptedException {
     String rsm = decoder.rsm();
-    Optional<Target> current = opened.filter(target -> target.rsm().equals(rsm));
+    Optional<Opened> current = opened.filter(each -> each.rsm().equals(rsm));
     if (current.isPresent()) {
       return current.get().applier();
     }
     closeDestination();
     forgetTarget();
-    EntryApplier applier = open(config, rsm);
-    opened = Optional.of(new Target(applier, rsm));
+    EntryApplier applier = target.open(rsm);
+    opened = Optional.of(new Opened(applier, rsm));
     return applier;
   }
 
@@ -475,25 +420,25 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
   }
 
   /** Applies the queued frames. A frame that fails stays in the queue, and is retried. */
-  private void apply(EntryApplier target) throws InterruptedException {
+  private void apply(EntryApplier applier) throws InterruptedException {
     if (log.peek() == null) {
       return;
     }
     for (Frame frame = log.peek(); frame != null; frame = log.peek()) {
-      target.apply(frame);
+      applier.apply(frame);
       log.remove();
     }
-    target.keepUp();
+    applier.keepUp();
   }
 
   @Override
   final OptionalLong durable() {
-    Optional<Target> current = opened;
+    Optional<Opened> current = opened;
     if (cursor == null || current.isEmpty() || (cursor.isSearching() && isLookingBack())) {
       return OptionalLong.empty();
     }
     long applied = current.get().applier().applied();
-    return OptionalLong.of(comparesRepeats() ? Math.min(applied, log.next() - 1) : applied);
+    return OptionalLong.of(target.comparesRepeats() ? Math.min(applied, log.next() - 1) : applied);
   }
 
   @Override
@@ -505,9 +450,8 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
 
   @Override
   final void closeDestination() {
-    Optional<Target> closing = opened;
+    Optional<Opened> closing = opened;
     opened = Optional.empty();
-
-    closing.ifPresent(target -> target.applier().close());
+    closing.ifPresent(each -> each.applier().close());
   }
 }

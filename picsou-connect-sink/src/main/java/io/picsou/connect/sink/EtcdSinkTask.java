@@ -1,6 +1,7 @@
 package io.picsou.connect.sink;
 
 import io.picsou.common.connect.RecordSettings;
+import io.picsou.common.connect.RsmSettings;
 import io.picsou.core.entry.Frame;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.KvClient;
@@ -41,29 +42,11 @@ public final class EtcdSinkTask extends ApplierSinkTask {
   /** Null unless the sink belongs to a pair, and reports on drains. */
   private volatile DrainResponder drain;
 
-  /** The request for which the current proof of the partition's end was begun. */
-  private String drainRequest = "";
-
-  private boolean isDrained;
   private LinkId link = LinkId.UNKNOWN;
-  private StandbyApplier.Shared target;
-
-  /** Null until the name of the log is known, and unless the sink belongs to a link. */
-  private GapRecord gap;
-
   private KvClient gapClient;
-
-  /** The mod revision of the checkpoint at which a gap was last recorded, or 0. */
-  private long gapRecordedAt;
 
   /** Null until the name of the log is known. It outlives the applier, which may be reopened. */
   private volatile CopyAge age;
-
-  /**
-   * Parsed only once, because the certificate files may be in the middle of a rotation when the
-   * target is reopened.
-   */
-  private EtcdConfig etcd;
 
   private volatile Supplier<StandbyHealth> health = () -> StandbyHealth.UNKNOWN;
 
@@ -79,22 +62,13 @@ public final class EtcdSinkTask extends ApplierSinkTask {
    *     longer before it takes over from a failed one
    */
   EtcdSinkTask(int rank) {
-    super(EtcdSinkConnector.SETTINGS);
+    super(EtcdSinkConnector.SETTINGS, 0, System::nanoTime);
     this.rank = rank;
   }
 
   @Override
-  void prepare(AbstractConfig config, String rsm) {
-    if (etcd == null) {
-      etcd = startingAtMember(config, rank);
-      gapClient = new KvClient(etcd, TARGET_TIMEOUT);
-    }
-    if (age == null && !rsm.isEmpty()) {
-      age = new CopyAge(etcd, new SinkKeys(etcd.appliedPrefix(), rsm).checkpoint());
-      if (config.getBoolean(DrainResponder.SETTING) && LinkId.ofTag(tag(config)).isKnown()) {
-        drain = new DrainResponder(etcd, rsm, tag(config), rank);
-      }
-    }
+  SinkTarget newTarget(AbstractConfig config) {
+    return new EtcdTarget(config);
   }
 
   private static String tag(AbstractConfig config) {
@@ -102,51 +76,100 @@ public final class EtcdSinkTask extends ApplierSinkTask {
     return tag.isBlank() ? RecordSettings.text(config, TOPICS_CONFIG) : tag;
   }
 
-  /** While a command asks for a drain, looks for the end of the partition and reports it. */
-  @Override
-  void afterBatch() throws InterruptedException {
-    if (drain == null) {
-      return;
-    }
-    String request = drain.request();
-    if (!request.equals(drainRequest)) {
-      drainRequest = request;
-      isDrained = false;
-      consumer.forgetEnd();
-      drain.alert();
-    }
-    if (drain.isAlert()) {
-      context.timeout(PeriodicRequest.FAST_PERIOD.toMillis());
-    }
-    if (request.isEmpty() || isDrained || hasPassedRecords()) {
-      return;
-    }
-    flushTarget();
-    DrainReport.State found = consumer.findEnd();
-    isDrained = found == DrainReport.State.END;
-    if (found != DrainReport.State.READING) {
-      // Entries after a hole count too, so that a promotion does not leave them unnoticed.
-      drain.report(request, new DrainReport(found, isDrained ? consumer.highest() : 0));
-    }
-  }
-
-  @Override
-  GapPolicy newGapPolicy() {
-    return new EtcdGaps();
-  }
-
   /**
    * All replicas write to the same cluster, and a standby prefers its complete copy to a paced
    * snapshot.
    */
-  private final class EtcdGaps extends GapPolicy {
+  private final class EtcdTarget implements SinkTarget {
+    private final AbstractConfig config;
+
+    /**
+     * Parsed only once, because the certificate files may be in the middle of a rotation when the
+     * target is reopened.
+     */
+    private final EtcdConfig etcd;
+
+    /** The request for which the current proof of the partition's end was begun. */
+    private String drainRequest = "";
+
+    private boolean isDrained;
+    private StandbyApplier.Shared target;
+
+    /** Null until the name of the log is known, and unless the sink belongs to a link. */
+    private GapRecord gap;
+
+    /** The mod revision of the checkpoint at which a gap was last recorded, or 0. */
+    private long gapRecordedAt;
+
+    EtcdTarget(AbstractConfig config) {
+      this.config = config;
+      etcd = startingAtMember(config, rank);
+      gapClient = new KvClient(etcd, TARGET_TIMEOUT);
+      watchCopy(config.getString(RsmSettings.ID));
+    }
+
+    private void watchCopy(String rsm) {
+      if (age == null && !rsm.isEmpty()) {
+        age = new CopyAge(etcd, new SinkKeys(etcd.appliedPrefix(), rsm).checkpoint());
+        if (config.getBoolean(DrainResponder.SETTING) && LinkId.ofTag(tag(config)).isKnown()) {
+          drain = new DrainResponder(etcd, rsm, tag(config), rank);
+        }
+      }
+    }
+
     @Override
-    public boolean sharesTarget() {
+    public EntryApplier open(String rsm) {
+      watchCopy(rsm);
+      link = LinkId.ofTag(tag(config));
+      if (rsm.isEmpty()) {
+        target = new CheckpointPoller(etcd, TARGET_TIMEOUT);
+      } else {
+        target = EtcdApplier.prepare(etcd, rsm, link, TARGET_TIMEOUT);
+        gap =
+            link.isKnown()
+                ? new GapRecord(gapClient, new SinkKeys(etcd.appliedPrefix(), rsm))
+                : null;
+      }
+      gapRecordedAt = 0;
+      health = target::health;
+      return StandbyApplier.of(target, rank);
+    }
+
+    /** While a command asks for a drain, looks for the end of the partition and reports it. */
+    @Override
+    public void afterBatch() throws InterruptedException {
+      if (drain == null) {
+        return;
+      }
+      String request = drain.request();
+      if (!request.equals(drainRequest)) {
+        drainRequest = request;
+        isDrained = false;
+        consumer.forgetEnd();
+        drain.alert();
+      }
+      if (drain.isAlert()) {
+        context.timeout(PeriodicRequest.FAST_PERIOD.toMillis());
+      }
+      if (request.isEmpty() || isDrained || hasPassedRecords()) {
+        return;
+      }
+      flushTarget();
+      DrainReport.State found = consumer.findEnd();
+      isDrained = found == DrainReport.State.END;
+      if (found != DrainReport.State.READING) {
+        // Entries after a hole count too, so that a promotion does not leave them unnoticed.
+        drain.report(request, new DrainReport(found, isDrained ? consumer.highest() : 0));
+      }
+    }
+
+    @Override
+    public boolean isShared() {
       return true;
     }
 
     @Override
-    public void refreshTarget() throws InterruptedException {
+    public void refresh() throws InterruptedException {
       target.refresh();
     }
 
@@ -159,13 +182,13 @@ public final class EtcdSinkTask extends ApplierSinkTask {
     }
 
     @Override
-    protected boolean hasCompleteCopy() throws InterruptedException {
+    public boolean hasCompleteCopy() throws InterruptedException {
       return target.applied() > 0 && !target.isIncomplete();
     }
 
     /** Writes the {@link GapRecord} once for each checkpoint. A failure never stops the sink. */
     @Override
-    protected void onLastingGap() throws InterruptedException {
+    public void onLastingGap() throws InterruptedException {
       long writtenAt = target.progress();
       if (gap == null || writtenAt == gapRecordedAt) {
         return;
@@ -193,22 +216,6 @@ public final class EtcdSinkTask extends ApplierSinkTask {
     config.originals().forEach((key, value) -> settings.put(key, Objects.toString(value, null)));
     settings.put(EtcdConfig.ENDPOINTS, String.join(",", endpoints));
     return new EtcdConfig(EtcdSinkConnector.SETTINGS.parse(settings));
-  }
-
-  @Override
-  EntryApplier open(AbstractConfig config, String rsm) {
-    prepare(config, rsm);
-    link = LinkId.ofTag(tag(config));
-    if (rsm.isEmpty()) {
-      target = new CheckpointPoller(etcd, TARGET_TIMEOUT);
-    } else {
-      target = EtcdApplier.prepare(etcd, rsm, link, TARGET_TIMEOUT);
-      gap =
-          link.isKnown() ? new GapRecord(gapClient, new SinkKeys(etcd.appliedPrefix(), rsm)) : null;
-    }
-    gapRecordedAt = 0;
-    health = target::health;
-    return StandbyApplier.of(target, rank);
   }
 
   @Override

@@ -2,19 +2,13 @@ package io.picsou.connect.sink;
 
 import io.picsou.connect.sink.topic.Gap;
 import io.picsou.connect.sink.topic.PartitionCursor;
-import io.picsou.core.entry.Frame;
 import java.time.Duration;
 import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Decides what a sink does if its partition lacks the next entry. This class is the policy for a
- * target with one writer, which resumes at the first snapshot after the gap. A subclass describes a
- * target that other replicas write too, or that prefers a complete copy to a slow snapshot. Not
- * thread-safe.
- */
-class GapPolicy {
+/** Decides what a sink does if its partition lacks the next entry. */
+final class GapPolicy {
   /**
    * How long a missing entry may take to arrive in the task's own partition, such as from a
    * restarted source.
@@ -39,29 +33,7 @@ class GapPolicy {
 
   private static final Logger LOG = LoggerFactory.getLogger(GapPolicy.class);
 
-  /** Returns whether other replicas may apply the same log to the target. */
-  boolean sharesTarget() {
-    return false;
-  }
-
-  /** Makes the target's {@code applied} include what other replicas have applied. */
-  void refreshTarget() throws InterruptedException {}
-
-  /**
-   * Returns whether entries of a snapshot show that even a complete copy should join it after a
-   * gap.
-   */
-  boolean showsReadySnapshot(Frame entries) {
-    return true;
-  }
-
-  /** Returns whether the target has a state that its source once had. */
-  protected boolean hasCompleteCopy() throws InterruptedException {
-    return false;
-  }
-
-  /** Called with each batch while neither another replica nor a snapshot ends a gap. */
-  protected void onLastingGap() throws InterruptedException {}
+  private GapPolicy() {}
 
   /**
    * Moves the cursor to a snapshot if that is due. A snapshot leaves the target incomplete for a
@@ -71,13 +43,14 @@ class GapPolicy {
    * @param waited for how long the target has needed the gap's first entry
    * @param hasPeers whether other replicas are known to write to the target
    */
-  final Decision awaitEntry(PartitionCursor cursor, Gap gap, Duration waited, boolean hasPeers)
+  static Decision awaitEntry(
+      SinkTarget target, PartitionCursor cursor, Gap gap, Duration waited, boolean hasPeers)
       throws InterruptedException {
     boolean isLost = !hasPeers || gap.first() == 1 || waited.compareTo(peerTimeout(gap)) >= 0;
     Decision decision = Decision.CONTINUE;
     if (cursor.needsSnapshot()) {
       Optional<Long> ready = cursor.readySnapshot();
-      if (ready.isEmpty() && gap.first() > 1 && hasCompleteCopy()) {
+      if (ready.isEmpty() && gap.first() > 1 && target.hasCompleteCopy()) {
         decision = Decision.AWAIT_SNAPSHOT_END;
       } else if (isLost || cursor.isGapDeclared()) {
         long start = ready.orElse(cursor.snapshots().get(0));
@@ -88,7 +61,7 @@ class GapPolicy {
       decision = Decision.MISSING;
     }
     if (isLost && cursor.hasSeenEnd()) {
-      onLastingGap();
+      target.onLastingGap();
     }
     return decision;
   }

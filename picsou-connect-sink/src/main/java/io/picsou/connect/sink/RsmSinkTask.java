@@ -1,6 +1,5 @@
 package io.picsou.connect.sink;
 
-import io.picsou.rsm.EntryApplier;
 import java.io.IOException;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.connect.errors.ConnectException;
@@ -17,13 +16,15 @@ public final class RsmSinkTask extends ApplierSinkTask {
   }
 
   @Override
-  EntryApplier open(AbstractConfig config, String rsm) throws InterruptedException {
-    try {
-      return RsmSinkConnector.APPLIER
-          .newInstance(config)
-          .open(RsmSinkConnector.APPLIER.settings(config), rsm);
-    } catch (IOException e) {
-      throw new ConnectException("The state machine cannot be opened: " + e, e);
-    }
+  SinkTarget newTarget(AbstractConfig config) {
+    return rsm -> {
+      try {
+        return RsmSinkConnector.APPLIER
+            .newInstance(config)
+            .open(RsmSinkConnector.APPLIER.settings(config), rsm);
+      } catch (IOException e) {
+        throw new ConnectException("The state machine cannot be opened: " + e, e);
+      }
+    };
   }
 }

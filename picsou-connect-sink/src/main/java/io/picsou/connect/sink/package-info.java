@@ -13,9 +13,10 @@
  *
  * <p>Connect clusters store the names of the connector and task classes, so these must not change.
  *
- * <p>For a task that applies a log, {@link FailureThrottle} limits how often an unreachable target
- * is reported, {@link MisplacedCopy} reports a file on the wrong worker, and {@link RepairGuard}
- * keeps retries away from a file under repair.
+ * <p>A task that applies a log has a {@link SinkTarget}, which opens its appliers. {@link
+ * FailureThrottle} limits how often an unreachable target is reported, {@link MisplacedCopy}
+ * reports a file on the wrong worker, and {@link RepairGuard} keeps retries away from a file under
+ * repair.
  *
  * <p>A task that sends a log offers new entries to a {@link Sender}. If a receiver needs entries
  * that the sender no longer holds in memory, {@link HistoryReplay} reads them from the topic again.

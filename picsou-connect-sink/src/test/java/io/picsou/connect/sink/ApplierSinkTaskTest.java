@@ -352,14 +352,16 @@ class ApplierSinkTaskTest {
 
   private final class Task extends ApplierSinkTask {
     Task() {
-      super(FileSinkConnector.SETTINGS, () -> now);
+      super(FileSinkConnector.SETTINGS, 0, () -> now);
     }
 
     @Override
-    EntryApplier open(AbstractConfig config, String rsm) {
-      assertThat(rsm).isIn("", "a");
-      target.rsm = rsm;
-      return target;
+    SinkTarget newTarget(AbstractConfig config) {
+      return rsm -> {
+        assertThat(rsm).isIn("", "a");
+        target.rsm = rsm;
+        return target;
+      };
     }
   }
 

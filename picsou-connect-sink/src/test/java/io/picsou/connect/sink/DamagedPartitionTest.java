@@ -164,7 +164,7 @@ class DamagedPartitionTest {
     private final Replica replica;
 
     Applier(Replica replica) {
-      super(FileSinkConnector.SETTINGS, () -> now);
+      super(FileSinkConnector.SETTINGS, 0, () -> now);
       this.replica = replica;
     }
 
@@ -174,8 +174,13 @@ class DamagedPartitionTest {
     }
 
     @Override
-    GapPolicy newGapPolicy() {
-      return new GapPolicy() {
+    SinkTarget newTarget(AbstractConfig config) {
+      return new SinkTarget() {
+        @Override
+        public EntryApplier open(String rsm) {
+          return newApplier();
+        }
+
         @Override
         public boolean showsReadySnapshot(Frame entries) {
           return LongStream.rangeClosed(entries.first(), entries.last())
@@ -183,24 +188,23 @@ class DamagedPartitionTest {
         }
 
         @Override
-        protected boolean hasCompleteCopy() {
+        public boolean hasCompleteCopy() {
           return isComplete;
         }
 
         @Override
-        protected void onLastingGap() {
+        public void onLastingGap() {
           hasLastingGap = true;
         }
 
         @Override
-        public boolean sharesTarget() {
+        public boolean isShared() {
           return !replica.settings.get("tasks.max").equals("1");
         }
       };
     }
 
-    @Override
-    EntryApplier open(AbstractConfig config, String rsm) {
+    private EntryApplier newApplier() {
       return new EntryApplier() {
         @Override
         public long applied() {

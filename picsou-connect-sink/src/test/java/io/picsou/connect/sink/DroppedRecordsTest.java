@@ -70,10 +70,10 @@ class DroppedRecordsTest {
     } else {
       settings.putAll(Map.of("topics", "log", "file.path", "unused"));
       task =
-          new ApplierSinkTask(FileSinkConnector.SETTINGS, () -> now) {
+          new ApplierSinkTask(FileSinkConnector.SETTINGS, 0, () -> now) {
             @Override
-            EntryApplier open(AbstractConfig config, String rsm) {
-              return target;
+            SinkTarget newTarget(AbstractConfig config) {
+              return rsm -> target;
             }
           };
     }

@@ -206,10 +206,10 @@ class ZombieSourceTest {
 
   private void startApplier() {
     task =
-        new ApplierSinkTask(FileSinkConnector.SETTINGS, () -> now) {
+        new ApplierSinkTask(FileSinkConnector.SETTINGS, 0, () -> now) {
           @Override
-          EntryApplier open(AbstractConfig config, String rsm) {
-            return new Target();
+          SinkTarget newTarget(AbstractConfig config) {
+            return rsm -> new Target();
           }
         };
     worker.run(task, Map.of("topics", "log", "file.path", "unused", "errors.tolerance", "all"));
