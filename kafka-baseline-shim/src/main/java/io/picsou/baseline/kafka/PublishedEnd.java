@@ -1,5 +1,6 @@
 package io.picsou.baseline.kafka;
 
+import io.picsou.common.Timer;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.List;
@@ -44,8 +45,8 @@ final class PublishedEnd {
 
   private static ConsumerRecord<byte[], ByteBuffer> last(
       Consumer<byte[], ByteBuffer> consumer, TopicPartition partition, Duration timeout) {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (System.nanoTime() < deadline) {
+    Timer deadline = Timer.start(timeout);
+    while (!deadline.isExpired()) {
       List<ConsumerRecord<byte[], ByteBuffer>> records = consumer.poll(POLL).records(partition);
       if (!records.isEmpty()) {
         return records.get(records.size() - 1);

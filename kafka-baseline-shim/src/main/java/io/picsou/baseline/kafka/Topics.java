@@ -1,5 +1,6 @@
 package io.picsou.baseline.kafka;
 
+import io.picsou.common.Timer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -31,12 +32,12 @@ final class Topics implements AutoCloseable {
   private final CommonSettings settings;
   private final String topic;
   private final Admin admin;
-  private final long deadline;
+  private final Timer deadline;
 
   Topics(CommonSettings settings) {
     this.settings = settings;
     this.topic = settings.topic();
-    this.deadline = System.nanoTime() + settings.unreachableTimeout().toNanos();
+    this.deadline = Timer.start(settings.unreachableTimeout());
     int millis = (int) settings.unreachableTimeout().toMillis();
     Map<String, Object> defaults = Map.of(AdminClientConfig.CLIENT_ID_CONFIG, "picsou-shim-admin");
     Map<String, Object> required = Map.of(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, millis);
@@ -90,7 +91,7 @@ final class Topics implements AutoCloseable {
         if (!(e.getCause() instanceof UnknownTopicOrPartitionException)) {
           throw refused("be described", e);
         }
-        if (System.nanoTime() > deadline) {
+        if (deadline.isExpired()) {
           throw unreachable(e.getCause());
         }
       }
@@ -152,7 +153,7 @@ final class Topics implements AutoCloseable {
 
   private <T> T get(KafkaFuture<T> future) throws InterruptedException, ExecutionException {
     try {
-      return future.get(Math.max(0, deadline - System.nanoTime()), TimeUnit.NANOSECONDS);
+      return future.get(deadline.remainingNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
       throw unreachable(e);
     } catch (ExecutionException e) {

@@ -5,6 +5,7 @@ import com.google.common.hash.Hashing;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.LastRevision;
 import io.picsou.etcd.client.RevisionEvents;
 import io.picsou.etcd.client.RevisionWatch;
@@ -147,11 +148,11 @@ final class ChangeFeed implements AutoCloseable {
    * failed.
    */
   synchronized Map<ByteString, Change> take(long upTo) throws InterruptedException {
-    long deadline = System.nanoTime() + STALL.toNanos();
-    while (!hasEnded && revision < upTo && deadline - System.nanoTime() > 0) {
+    Timer deadline = Timer.start(STALL);
+    while (!hasEnded && revision < upTo && !deadline.isExpired()) {
       long before = revision;
       wait(POLL.toMillis());
-      deadline = revision > before ? System.nanoTime() + STALL.toNanos() : deadline;
+      deadline = revision > before ? Timer.start(STALL) : deadline;
     }
     hasEnded |= revision < upTo;
     Map<ByteString, Change> taken = changes;

@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.picsou.common.HostPort;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.connection.LeaseClient;
 import io.picsou.etcd.replication.readiness.CopyAge;
@@ -96,8 +97,8 @@ public final class Liveness {
     operator.say(
         "Waiting up to %s s to see whether %s still receives from its source."
             .formatted(period.toSeconds(), standby.name()));
-    long deadline = System.nanoTime() + period.toNanos();
-    while (System.nanoTime() - deadline < 0) {
+    Timer deadline = Timer.start(period);
+    while (!deadline.isExpired()) {
       Thread.sleep(POLL_MILLIS);
       Checkpoint later = new RoleStore(standby).read(null).state().checkpoint();
       if (later == null) {

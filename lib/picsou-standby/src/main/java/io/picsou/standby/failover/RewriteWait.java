@@ -1,6 +1,7 @@
 package io.picsou.standby.failover;
 
 import io.etcd.jetcd.api.KeyValue;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.keys.Requests;
 import io.picsou.etcd.client.scan.KeyCount;
 import io.picsou.etcd.replication.apply.OldKeyRewriter;
@@ -42,7 +43,7 @@ record RewriteWait(Site standby, Operator operator) {
         "waiting for replication to write the old keys of %s again".formatted(standby.name()));
     long total = KeyCount.of(standby.etcd(), standby.replicatedKeys(), 0);
     long writtenAt = 0;
-    long movedNanos = System.nanoTime();
+    Timer stall = Timer.start(STALL);
     while (!gap.isCoveredBy(standby.readFloor())) {
       KeyValue stored = readRecord();
       RewriteRecord record = RewriteRecord.parse(stored, standby.replicatedKeys());
@@ -57,8 +58,8 @@ record RewriteWait(Site standby, Operator operator) {
       }
       if (stored.getModRevision() != writtenAt) {
         writtenAt = stored.getModRevision();
-        movedNanos = System.nanoTime();
-      } else if (System.nanoTime() - movedNanos > STALL.toNanos()) {
+        stall.reset();
+      } else if (stall.isExpired()) {
         operator.say(
             "warning: Replication has not written the old keys of %s again, so a promotion takes longer. Check that the mirror or sink runs and is up to date, and read its log."
                 .formatted(standby.name()));

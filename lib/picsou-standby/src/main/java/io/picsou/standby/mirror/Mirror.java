@@ -1,6 +1,7 @@
 package io.picsou.standby.mirror;
 
 import com.google.protobuf.ByteString;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.LeaderLease;
 import io.picsou.etcd.client.keys.KeyText;
@@ -38,10 +39,10 @@ public final class Mirror implements AutoCloseable {
       "another instance is active, or ended a moment ago; waiting to take over";
 
   /** How long a mirror that must finish waits for a copy into its source that does not advance. */
-  private static final long STALLED_COPY_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final Duration STALLED_COPY_TIMEOUT = Duration.ofSeconds(10);
 
   /** How long a mirror that must finish waits for the lease of another source's mirror to end. */
-  private static final long OTHER_MIRROR_NANOS = Duration.ofSeconds(15).toNanos();
+  private static final Duration OTHER_MIRROR_TIMEOUT = Duration.ofSeconds(15);
 
   static final String REPLACE_ADVICE =
       ". The mirror has stopped without changing these keys. To save them to a rescue file and make"
@@ -299,14 +300,14 @@ public final class Mirror implements AutoCloseable {
     context.setOutage(chain, why);
     long writtenAt = writer.checkpointWrittenAt();
     ByteString position = null;
-    long movedNanos = 0;
+    Timer stall = Timer.expired(STALLED_COPY_TIMEOUT);
     try {
       while (copy != null && writer.checkpointWrittenAt() == writtenAt) {
         ByteString current = chain.position(copy);
         if (!current.equals(position)) {
           position = current;
-          movedNanos = System.nanoTime();
-        } else if (goal != Long.MAX_VALUE && System.nanoTime() - movedNanos > STALLED_COPY_NANOS) {
+          stall.reset();
+        } else if (goal != Long.MAX_VALUE && stall.isExpired()) {
           throw RsmException.fatal("%s, and no copy advances. %s".formatted(why, advice));
         }
         context.checkStopped();
@@ -376,7 +377,7 @@ public final class Mirror implements AutoCloseable {
   /** Waits until no other instance is active. Returns false if one has reached the goal first. */
   private boolean awaitLeadership(MirrorWriter writer, long goal) throws InterruptedException {
     String reported = null;
-    long ownSourceNanos = System.nanoTime();
+    Timer otherSource = Timer.start(OTHER_MIRROR_TIMEOUT);
     while (isHeldByAnotherInstance(writer.readCheckpoint()) || leaderLease.id() == 0) {
       context.checkStopped();
       MirrorCheckpoint checkpoint = writer.checkpoint();
@@ -384,7 +385,7 @@ public final class Mirror implements AutoCloseable {
       if (awaitsOther
           && !checkpoint.cluster().equals(Long.toHexString(source.header().getClusterId()))) {
         // Its revisions say nothing about the goal.
-        if (System.nanoTime() - ownSourceNanos > OTHER_MIRROR_NANOS) {
+        if (otherSource.isExpired()) {
           throw RsmException.fatal(
               "A running mirror copies these keys from another cluster, %s. Stop it first."
                   .formatted(String.join(",", checkpoint.from())));
@@ -392,7 +393,7 @@ public final class Mirror implements AutoCloseable {
       } else if (awaitsOther && checkpoint.complete() && checkpoint.revision().revision() >= goal) {
         return false;
       } else {
-        ownSourceNanos = System.nanoTime();
+        otherSource.reset();
       }
       String why = waitReason(checkpoint);
       if (leaderLease.id() == 0 && why != null) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.keys.KeyInterval;
 import io.picsou.etcd.client.keys.KeyIntervals;
@@ -157,7 +158,7 @@ public final class MirrorCheck implements AutoCloseable {
             this::openTarget,
             KeyCount.of(source, sourceKeys, CURRENT_REVISION),
             (activity, done, total) -> percent = (int) (100 * done / Math.max(done + 1, total)));
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    Timer deadline = Timer.start(TIMEOUT);
     while (true) {
       long before = keys;
       if (compare(comparison, revision, differences)
@@ -167,7 +168,7 @@ public final class MirrorCheck implements AutoCloseable {
         return;
       }
       if (keys > before) {
-        deadline = System.nanoTime() + TIMEOUT.toNanos();
+        deadline.reset();
       }
       pause(
           deadline,
@@ -213,7 +214,7 @@ public final class MirrorCheck implements AutoCloseable {
   }
 
   private void awaitRevisions() throws InterruptedException {
-    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    Timer deadline = Timer.start(TIMEOUT);
     for (String why = readRevisions(); why != null; why = readRevisions()) {
       pause(deadline, why);
     }
@@ -394,9 +395,9 @@ public final class MirrorCheck implements AutoCloseable {
     return lease == LeaseCheck.Verdict.DIFFERENT ? Difference.Kind.OTHER_LEASE : null;
   }
 
-  private void pause(long deadline, String reason) throws InterruptedException {
+  private void pause(Timer deadline, String reason) throws InterruptedException {
     context.checkStopped();
-    if (System.nanoTime() - deadline > 0) {
+    if (deadline.isExpired()) {
       throw RsmException.fatal("cannot compare: " + reason);
     }
     Thread.sleep(PAUSE_MILLIS);

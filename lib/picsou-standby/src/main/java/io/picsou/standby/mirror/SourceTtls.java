@@ -2,6 +2,7 @@ package io.picsou.standby.mirror;
 
 import com.google.common.collect.Iterables;
 import io.picsou.common.Backoff;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.connection.LeaseClient;
 import io.picsou.rsm.RsmException;
@@ -27,7 +28,7 @@ final class SourceTtls implements AutoCloseable {
   private final LeaseClient leases;
   private final MirrorContext context;
   private boolean refused;
-  private long retryAtNanos = System.nanoTime();
+  private final Timer retry = Timer.start(Duration.ZERO);
   private volatile boolean closed;
 
   SourceTtls(ClusterAccess source, MirrorContext context) {
@@ -48,7 +49,7 @@ final class SourceTtls implements AutoCloseable {
   }
 
   private Map<Long, Long> await(List<Long> ids) throws InterruptedException {
-    if (System.nanoTime() - retryAtNanos < 0) {
+    if (!retry.isExpired()) {
       return Map.of();
     }
     while (!closed && !context.stopped()) {
@@ -62,7 +63,7 @@ final class SourceTtls implements AutoCloseable {
             context.log("source: " + e.getMessage() + ". Promotion will have to estimate TTLs");
           }
           refused = true;
-          retryAtNanos = System.nanoTime() + backoff.failed(System.nanoTime());
+          retry.reset(Duration.ofNanos(backoff.failed(System.nanoTime())));
           return Map.of();
         }
       }

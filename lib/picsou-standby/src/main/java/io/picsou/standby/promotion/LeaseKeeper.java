@@ -4,6 +4,7 @@ import com.google.common.collect.Comparators;
 import com.google.common.collect.Lists;
 import com.google.common.collect.Sets;
 import io.etcd.jetcd.api.LeaseTimeToLiveResponse;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.connection.LeaseClient;
@@ -94,17 +95,17 @@ final class LeaseKeeper implements AutoCloseable {
   /** Waits until the expired leases are gone, together with their keys. */
   void awaitRevocations(KvClient etcd) throws InterruptedException {
     long revoked = 0;
-    long movedNanos = System.nanoTime();
+    Timer stall = Timer.start(timeout);
     while (!expired.isEmpty()) {
       for (List<Long> window : Lists.partition(List.copyOf(expired), KvClient.MAX_IN_FLIGHT)) {
         lookUp(new LeaseClient(etcd), window);
         long gone = window.stream().filter(id -> !expired.contains(id)).count();
         revoked += gone;
-        movedNanos = gone > 0 ? System.nanoTime() : movedNanos;
+        stall = gone > 0 ? Timer.start(timeout) : stall;
         progress.onProgress(
             "waiting for etcd to revoke expired leases", revoked, revoked + expired.size());
       }
-      if (System.nanoTime() - movedNanos > timeout.toNanos()) {
+      if (stall.isExpired()) {
         throw new UnansweredException(
             "etcd has revoked none of %s for %s s"
                 .formatted(Plural.count(expired.size(), "expired lease"), timeout.toSeconds()));
@@ -130,11 +131,11 @@ final class LeaseKeeper implements AutoCloseable {
                     .thenComparingLong(Lease::renewedNanos))
             .toList();
     for (List<Lease> window : Lists.partition(longestFirst, RENEWALS_AT_ONCE)) {
-      long began = System.nanoTime();
+      Timer deadline = Timer.start(timeout);
       List<Long> due = needingRefresh(Lists.transform(window, Lease::id));
       while (!due.isEmpty()) {
         due = needingRefresh(renew(new LeaseClient(etcd), due));
-        if (!due.isEmpty() && System.nanoTime() - began > timeout.toNanos()) {
+        if (!due.isEmpty() && deadline.isExpired()) {
           throw new UnansweredException(
               "etcd has not renewed %s within %s s"
                   .formatted(Plural.count(due.size(), "restored lease"), timeout.toSeconds()));

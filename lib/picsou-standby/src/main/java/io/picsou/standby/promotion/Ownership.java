@@ -8,6 +8,7 @@ import io.etcd.jetcd.api.PutRequest;
 import io.etcd.jetcd.api.RequestOp;
 import io.etcd.jetcd.api.TxnRequest;
 import io.etcd.jetcd.api.TxnResponse;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.KvClient;
 import io.picsou.etcd.client.connection.LeaderLease;
@@ -124,12 +125,12 @@ public final class Ownership implements AutoCloseable {
 
   /** Waits until the range has no owner. Returns false if it still has one after the timeout. */
   public boolean awaitVacancy(Duration timeout) throws InterruptedException {
-    long start = System.nanoTime();
+    Timer deadline = Timer.start(timeout);
     while (isTaken()) {
-      if (System.nanoTime() - start > timeout.toNanos()) {
+      if (deadline.isExpired()) {
         return false;
       }
-      Thread.sleep(POLL_INTERVAL.toMillis());
+      deadline.sleep(POLL_INTERVAL);
     }
     return true;
   }

@@ -2,6 +2,7 @@ package io.picsou.standby.promotion;
 
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.TxnResponse;
+import io.picsou.common.Timer;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
@@ -15,14 +16,14 @@ import java.util.function.Predicate;
  * keys. Not thread-safe.
  */
 final class WriteAudit {
-  /** Each inspection opens a watch, for which etcd loads all later events. */
-  private static final long INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
-
   private final RecentEvents history;
   private final Predicate<Event> isHarmless;
   private final Set<Long> ownRevisions = new HashSet<>();
   private long inspectedRevision;
-  private long inspectedAtNanos = System.nanoTime() - INTERVAL_NANOS;
+
+  /** Each inspection opens a watch, for which etcd loads all later events. */
+  private final Timer nextInspection = Timer.expired(Duration.ofSeconds(1));
+
   private boolean holds = true;
 
   /**
@@ -47,7 +48,7 @@ final class WriteAudit {
       }
       latest = Math.max(latest, response.getHeader().getRevision());
     }
-    if (System.nanoTime() - inspectedAtNanos >= INTERVAL_NANOS) {
+    if (nextInspection.isExpired()) {
       holdsUpTo(latest);
     }
   }
@@ -69,7 +70,7 @@ final class WriteAudit {
     }
     ownRevisions.clear();
     inspectedRevision = revision;
-    inspectedAtNanos = System.nanoTime();
+    nextInspection.reset();
     return holds;
   }
 }

@@ -1,6 +1,7 @@
 package io.picsou.connect.source.capture;
 
 import com.google.protobuf.ByteString;
+import io.picsou.common.Timer;
 import io.picsou.etcd.replication.capture.Change;
 import io.picsou.etcd.replication.capture.KeyDigest;
 import io.picsou.etcd.replication.capture.Position;
@@ -79,17 +80,17 @@ public final class ChangeBuffer {
 
   /** Lets changes accumulate for a time. It returns early instead of holding up a snapshot. */
   public synchronized void linger(Duration time) throws InterruptedException {
-    long deadline = System.nanoTime() + time.toNanos();
-    while (hasRoomForSnapshot() && failure == null && deadline - System.nanoTime() > 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+    Timer deadline = Timer.start(time);
+    while (hasRoomForSnapshot() && failure == null && !deadline.isExpired()) {
+      TimeUnit.NANOSECONDS.timedWait(this, deadline.remainingNanos());
     }
   }
 
   /** Returns all waiting batches, or none after the timeout. */
   public synchronized List<Batch> take(Duration timeout) throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
-    while (batches.isEmpty() && failure == null && deadline - System.nanoTime() > 0) {
-      TimeUnit.NANOSECONDS.timedWait(this, deadline - System.nanoTime());
+    Timer deadline = Timer.start(timeout);
+    while (batches.isEmpty() && failure == null && !deadline.isExpired()) {
+      TimeUnit.NANOSECONDS.timedWait(this, deadline.remainingNanos());
     }
     if (batches.isEmpty() && failure != null) {
       throw failure;

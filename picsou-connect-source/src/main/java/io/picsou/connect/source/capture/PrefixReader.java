@@ -1,6 +1,7 @@
 package io.picsou.connect.source.capture;
 
 import com.google.protobuf.ByteString;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.keys.KeyInterval;
@@ -46,8 +47,8 @@ public final class PrefixReader {
   private KeyDigest deliveredDigest;
   private long digestDueNanos = System.nanoTime();
   private long digestReadNanos;
-  private long heartbeatDueNanos = System.nanoTime();
-  private long compactionCheckDueNanos = System.nanoTime();
+  private final Timer nextHeartbeat = Timer.start(Duration.ZERO);
+  private final Timer nextCompactionCheck = Timer.start(Duration.ZERO);
 
   private PrefixReader(
       CaptureConfig config,
@@ -156,7 +157,7 @@ public final class PrefixReader {
       delivered = changes.get(changes.size() - 1).position();
     } else if (isHeartbeatDue(position)) {
       delivered = position;
-      heartbeatDueNanos = System.nanoTime() + config.heartbeatInterval().toNanos();
+      nextHeartbeat.reset(config.heartbeatInterval());
     } else {
       return;
     }
@@ -174,15 +175,15 @@ public final class PrefixReader {
     if (position.equals(delivered)) {
       return false;
     }
-    return delivered == null || System.nanoTime() - heartbeatDueNanos >= 0 || isOffsetCompacted();
+    return delivered == null || nextHeartbeat.isExpired() || isOffsetCompacted();
   }
 
   /** Returns whether a restart would fail, although the watch has missed nothing. */
   private boolean isOffsetCompacted() {
-    if (System.nanoTime() - compactionCheckDueNanos < 0) {
+    if (!nextCompactionCheck.isExpired()) {
       return false;
     }
-    compactionCheckDueNanos = System.nanoTime() + idleInterval.toNanos() / 2;
+    nextCompactionCheck.reset(idleInterval.dividedBy(2));
     return !connection.canResumeAfter(delivered.completed());
   }
 
@@ -215,10 +216,10 @@ public final class PrefixReader {
   /** Stops the threads, which close their watches. */
   public static void stopAll(List<PrefixReader> readers) {
     readers.forEach(each -> each.thread.interrupt());
-    long deadline = System.nanoTime() + STOP_TIMEOUT.toNanos();
+    Timer deadline = Timer.start(STOP_TIMEOUT);
     try {
       for (PrefixReader each : readers) {
-        TimeUnit.NANOSECONDS.timedJoin(each.thread, deadline - System.nanoTime());
+        TimeUnit.NANOSECONDS.timedJoin(each.thread, deadline.remainingNanos());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();

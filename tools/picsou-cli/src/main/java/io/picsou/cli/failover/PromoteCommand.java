@@ -2,6 +2,7 @@ package io.picsou.cli.failover;
 
 import com.google.protobuf.ByteString;
 import io.picsou.cli.process.Terminal;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.connection.EtcdErrors;
 import io.picsou.etcd.client.connection.KvClient;
@@ -175,7 +176,7 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
    * certificate fails sooner.
    */
   private void awaitStandby(KvClient etcd, ClusterAccess end) throws InterruptedException {
-    long start = System.nanoTime();
+    Timer deadline = Timer.start(timeout());
     while (true) {
       try {
         Probes.clusterId(etcd);
@@ -184,7 +185,7 @@ public final class PromoteCommand implements Callable<Integer>, Operator {
         if (!e.retriable()) {
           return; // A refusal is a response too, and the next request reports it.
         }
-        if (System.nanoTime() - start >= timeout().toNanos()
+        if (deadline.isExpired()
             || !EtcdErrors.isDelay(e)
             || !Liveness.acceptsConnections(end.addresses())) {
           throw e;

@@ -4,6 +4,7 @@ import io.etcd.jetcd.api.ResponseHeader;
 import io.etcd.jetcd.api.WatchResponse;
 import io.grpc.Status;
 import io.picsou.common.Backoff;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.LastRevision;
 import io.picsou.etcd.client.RevisionEvents;
@@ -50,7 +51,7 @@ public final class MemberWatch implements RevisionWatch {
   private volatile String clusterId;
   private volatile LastRevision joinedAt;
   private volatile long newestRevision;
-  private long retryAtNanos = System.nanoTime();
+  private final Timer retry = Timer.start(Duration.ZERO);
 
   /** The stream that has the next revision. */
   private WatchStream head;
@@ -125,13 +126,13 @@ public final class MemberWatch implements RevisionWatch {
   @Override
   public List<RevisionEvents> next(LastRevision last, Duration timeout)
       throws InterruptedException {
-    long deadline = System.nanoTime() + timeout.toNanos();
+    Timer deadline = Timer.start(timeout);
     while (closed.getCount() > 0) {
-      List<RevisionEvents> revisions = step(last, Math.max(0, deadline - System.nanoTime()));
+      List<RevisionEvents> revisions = step(last, deadline.remainingNanos());
       if (revisions != null && !revisions.isEmpty()) {
         return revisions;
       }
-      if (revisions == null && System.nanoTime() - deadline >= 0) {
+      if (revisions == null && deadline.isExpired()) {
         return null;
       }
     }
@@ -143,7 +144,7 @@ public final class MemberWatch implements RevisionWatch {
    * failure.
    */
   private List<RevisionEvents> step(LastRevision last, long waitNanos) throws InterruptedException {
-    long backoffNanos = retryAtNanos - System.nanoTime();
+    long backoffNanos = retry.remainingNanos();
     if (streams.isEmpty() && backoffNanos > 0) {
       closed.await(Math.min(waitNanos, backoffNanos), TimeUnit.NANOSECONDS);
       return null;
@@ -283,7 +284,7 @@ public final class MemberWatch implements RevisionWatch {
     streams.clear();
     lastFailure = status;
     long now = System.nanoTime();
-    retryAtNanos = now + backoff.failed(now);
+    retry.reset(Duration.ofNanos(backoff.failed(now)));
     member.reconnect(status);
     LOG.info("etcd member {}: {}; reopening the watch", member, EtcdErrors.text(status));
     if (backoff.exhausted(now)) {

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Compare;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RequestOp;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.SettingValues;
@@ -44,7 +45,7 @@ public final class ForeignKeyGuard {
           + " count as foreign";
 
   /** How long one call may scan the target before it throws a retriable exception. */
-  private static final long SLICE_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final Duration SLICE = Duration.ofSeconds(5);
 
   private final EtcdCaller target;
   private final CheckpointedWriter writer;
@@ -230,7 +231,7 @@ public final class ForeignKeyGuard {
    * Builds the initial set. Before the first entry of a log, all keys of the target are foreign.
    */
   private ForeignKeySet scanExistingKeys() throws InterruptedException {
-    long deadline = System.nanoTime() + SLICE_NANOS;
+    Timer deadline = Timer.start(SLICE);
     if (initialScan == null) {
       initialKeys = new ForeignKeySet();
       initialScanRevision = writer.revision();
@@ -239,7 +240,7 @@ public final class ForeignKeyGuard {
     }
     Page page;
     do {
-      if (System.nanoTime() - deadline > 0) {
+      if (deadline.isExpired()) {
         throw new UnansweredException("still scanning the keys of the target");
       }
       page = initialScan.next();

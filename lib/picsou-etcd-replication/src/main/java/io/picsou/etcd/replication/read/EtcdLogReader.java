@@ -1,5 +1,6 @@
 package io.picsou.etcd.replication.read;
 
+import io.picsou.common.Timer;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.etcd.client.EtcdConfig;
@@ -32,14 +33,14 @@ public final class EtcdLogReader implements CommittedLogReader {
   /**
    * A paused or blocked reader would not notice a restore, so its heartbeats end after this time.
    */
-  private static final long VERIFIED_NANOS = Duration.ofSeconds(10).toNanos();
+  private static final Duration VERIFIED_TIME = Duration.ofSeconds(10);
 
   /**
    * How long a read keeps collecting entries. Leases and snapshot chunks need requests to etcd,
    * during which further revisions arrive, so a busy cluster would otherwise hold back every entry
    * until the frame is full.
    */
-  private static final long COLLECT_NANOS = Duration.ofMillis(50).toNanos();
+  private static final Duration COLLECT_TIME = Duration.ofMillis(50);
 
   private final MemberWatch watch;
   private final RevisionSequencer sequencer;
@@ -59,7 +60,7 @@ public final class EtcdLogReader implements CommittedLogReader {
   private volatile long lastRevision;
 
   /** Until when the cluster counts as continuing the log, without another read that confirms it. */
-  private volatile long verifiedUntilNanos = System.nanoTime();
+  private volatile Timer verification = Timer.start(Duration.ZERO);
 
   private EtcdLogReader(EtcdConfig config, EtcdReaderOptions options, EtcdOffset after) {
     if (config.endpoints().size() != 1) {
@@ -150,7 +151,7 @@ public final class EtcdLogReader implements CommittedLogReader {
 
   /** Writes heartbeats until the reader is closed. The log must have a name. */
   public void startHeartbeats() {
-    named.startHeartbeats(() -> System.nanoTime() - verifiedUntilNanos < 0 ? lastRevision : 0);
+    named.startHeartbeats(() -> verification.isExpired() ? 0 : lastRevision);
   }
 
   /**
@@ -169,15 +170,15 @@ public final class EtcdLogReader implements CommittedLogReader {
     if (ready.isEmpty() && failure == null) {
       fetch(timeout);
     }
-    long deadline = System.nanoTime() + COLLECT_NANOS;
+    Timer deadline = Timer.start(COLLECT_TIME);
     while (ready.bytes() < maxBytes
         && failure == null
-        && System.nanoTime() - deadline < 0
+        && !deadline.isExpired()
         && fetch(Duration.ZERO)) {
       // Fetch what has already arrived.
     }
     boolean verified = failure == null && watch.verifiedStream() != 0;
-    verifiedUntilNanos = System.nanoTime() + (verified ? VERIFIED_NANOS : 0);
+    verification = Timer.start(verified ? VERIFIED_TIME : Duration.ZERO);
     List<EntryBuffer.Item> batch = ready.take(maxBytes);
     if (batch.isEmpty() && failure != null) {
       RsmException reported = failure;

@@ -3,6 +3,7 @@ package io.picsou.etcd.replication.timeline;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.LastRevision;
 import io.picsou.etcd.client.RevisionEvents;
 import io.picsou.etcd.client.RevisionWatch;
@@ -66,10 +67,10 @@ final class DigestReplay implements AutoCloseable {
           "the last digest of the history is %s revisions old".formatted(goal - last.revision());
       throw new HistoryUnavailableException(reason, reason);
     }
-    long deadline = System.nanoTime() + timeout.toNanos();
+    Timer deadline = Timer.start(timeout);
     while (last.revision() < goal) {
-      long left = deadline - System.nanoTime();
-      List<RevisionEvents> revisions = left < 0 ? null : watch.next(last, Duration.ofNanos(left));
+      List<RevisionEvents> revisions =
+          deadline.isExpired() ? null : watch.next(last, deadline.remaining());
       if (revisions == null) {
         throw new UnansweredException(
             "etcd has not sent the revisions after " + last.revision() + " yet");

@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.KeyValue;
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.keys.KeyIntervals;
 import io.picsou.etcd.client.keys.KeyPages;
@@ -37,7 +38,7 @@ final class WitnessSearch {
    */
   private static final long SCAN_NANOS = Duration.ofSeconds(15).toNanos();
 
-  private static final long SLICE_NANOS = Duration.ofSeconds(1).toNanos();
+  private static final Duration SLICE = Duration.ofSeconds(1);
   private static final String WHAT = "looking for the first writes after a gap";
 
   private final EtcdCaller source;
@@ -63,9 +64,9 @@ final class WitnessSearch {
    * resumes the search.
    */
   List<String> finish() throws InterruptedException {
-    long deadline = System.nanoTime() + SLICE_NANOS;
+    Timer deadline = Timer.start(SLICE);
     while (!isScanned || !candidates.isEmpty()) {
-      if (System.nanoTime() - deadline > 0) {
+      if (deadline.isExpired()) {
         throw new UnansweredException("still " + WHAT);
       }
       if (isScanned) {

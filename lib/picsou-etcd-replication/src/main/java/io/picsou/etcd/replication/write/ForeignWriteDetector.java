@@ -1,9 +1,11 @@
 package io.picsou.etcd.replication.write;
 
+import com.google.common.collect.Comparators;
 import com.google.common.collect.Maps;
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.Event;
 import io.etcd.jetcd.api.KeyValue;
+import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdCaller;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.LastRevision;
@@ -85,7 +87,7 @@ final class ForeignWriteDetector implements AutoCloseable {
   /** The number of keys in the last scan. */
   private long scannedKeys;
 
-  private long nextScanNanos = System.nanoTime();
+  private final Timer nextScan = Timer.start(Duration.ZERO);
   private boolean hasScanned;
   private ClusterWatch watch;
 
@@ -136,7 +138,7 @@ final class ForeignWriteDetector implements AutoCloseable {
       keys.forEach(key -> ownRevisions.put(key, revision));
     }
     if (ownRevisions.size() > MAX_OWN_KEYS) {
-      nextScanNanos = System.nanoTime(); // The scan clears the remembered keys.
+      nextScan.reset(Duration.ZERO); // The scan clears the remembered keys.
     }
   }
 
@@ -146,7 +148,7 @@ final class ForeignWriteDetector implements AutoCloseable {
    * next scan instead.
    */
   void onRefused(Collection<ByteString> keys, long checkpointRevision) throws InterruptedException {
-    nextScanNanos = System.nanoTime();
+    nextScan.reset(Duration.ZERO);
     if (!watchDenied || keys.size() > MAX_KEYS_READ_SINGLY) {
       return;
     }
@@ -240,15 +242,14 @@ final class ForeignWriteDetector implements AutoCloseable {
       watch = new ClusterWatch(config, null);
       watchedRevision = checkedRevision;
     }
-    long deadline = System.nanoTime() + timeout.toNanos();
+    Timer deadline = Timer.start(timeout);
     while (watchedRevision < last) {
-      long remainingNanos = deadline - System.nanoTime();
-      if (remainingNanos <= 0) {
+      if (deadline.isExpired()) {
         throw new UnansweredException(
             "still waiting for the target's history after revision " + watchedRevision);
       }
       List<RevisionEvents> revisions =
-          watch.next(LastRevision.stored(watchedRevision, null), Duration.ofNanos(remainingNanos));
+          watch.next(LastRevision.stored(watchedRevision, null), deadline.remaining());
       if (revisions != null) {
         revisions.forEach(this::collect);
       }
@@ -269,13 +270,13 @@ final class ForeignWriteDetector implements AutoCloseable {
 
   private Map<ByteString, Boolean> scanIfDue(long checkpointRevision, long targetRevision)
       throws InterruptedException {
-    long start = System.nanoTime();
-    if (start - nextScanNanos < 0) {
+    if (!nextScan.isExpired()) {
       return new HashMap<>();
     }
+    Timer scanning = Timer.start(Duration.ZERO);
     Map<ByteString, Boolean> found = scan(checkpointRevision, targetRevision);
-    long end = System.nanoTime();
-    nextScanNanos = end + Math.max(MIN_SCAN_PAUSE.toNanos(), SCAN_PAUSE_FACTOR * (end - start));
+    nextScan.reset(
+        Comparators.max(MIN_SCAN_PAUSE, scanning.elapsed().multipliedBy(SCAN_PAUSE_FACTOR)));
     return found;
   }
 

@@ -1,6 +1,7 @@
 package io.picsou.lab.bench.compare;
 
 import com.fasterxml.jackson.core.type.TypeReference;
+import io.picsou.common.Timer;
 import io.picsou.lab.bench.replica.HostPlan;
 import io.picsou.lab.bench.replica.HostSample;
 import io.picsou.lab.bench.replica.ReplicaHost;
@@ -71,11 +72,11 @@ final class Fleet implements AutoCloseable {
 
   /** Entries for an unconnected receiver are dropped, and a baseline needs long to resend them. */
   private void awaitConnections() throws IOException, InterruptedException {
-    long deadline = System.nanoTime() + CONNECT_TIMEOUT.toNanos();
+    Timer deadline = Timer.start(CONNECT_TIMEOUT);
     for (HostProcess host : hosts.keySet()) {
       host.send("connected");
       while (!host.answer(CONNECTED)) {
-        if (System.nanoTime() - deadline > 0) {
+        if (deadline.isExpired()) {
           throw new IOException(
               "the senders did not reach all receivers within "
                   + CONNECT_TIMEOUT.toSeconds()
