@@ -44,9 +44,6 @@ final class CommandsDoc {
       | `PICSOU_OPTS` | Options for the JVM. They replace the default, which is a heap of 1 GB, and G1 for `picsou run` or else the parallel collector. A collector in `JAVA_TOOL_OPTIONS` or `JDK_JAVA_OPTIONS` replaces the default one too. |
       | `PICSOU_CLASS_PATH` | The jars of [your own](../own-state-machine.md) connectors, readers and appliers, separated by colons. |
 
-      On Java 25 or newer, the first run of a command takes about a second longer to end, because it saves its classes in the folder `class-data` of the installation.
-      Later runs start sooner. Only the installation's owner writes that folder, and you can delete it at any time. `PICSOU_OPTS` and `PICSOU_CLASS_PATH` turn this off.
-
       """;
 
   private static final String DEVELOPER_INTRODUCTION =

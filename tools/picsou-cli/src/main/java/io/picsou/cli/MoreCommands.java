@@ -1,5 +1,6 @@
 package io.picsou.cli;
 
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 
@@ -7,8 +8,8 @@ import picocli.CommandLine;
  * Lets another module add subcommands to {@code picsou}, through {@link java.util.ServiceLoader}.
  */
 public interface MoreCommands {
-  /** Adds commands to the top level. It is not called if the arguments name another command. */
-  void addCommands(CommandLine picsou);
+  /** Returns the annotated classes of further commands at the top level. */
+  List<Class<?>> commands();
 
   /**
    * Adds subcommands to some of the given commands, which are those that the arguments may name.

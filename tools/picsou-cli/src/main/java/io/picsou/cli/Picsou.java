@@ -13,10 +13,14 @@ import io.picsou.cli.shim.ShimCommand;
 import io.picsou.cli.status.StatusCommand;
 import io.picsou.common.connect.PluginVersion;
 import java.io.PrintWriter;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.ServiceLoader;
+import java.util.Set;
+import java.util.function.Predicate;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
 
@@ -46,6 +50,8 @@ public final class Picsou {
           LogCommand.class,
           ShimCommand.class);
 
+  private static final Set<String> HELP_OPTIONS = Set.of("-h", "--help", "-V", "--version");
+
   private static final String LOG_LEVEL = "org.slf4j.simpleLogger.defaultLogLevel";
 
   /**
@@ -73,7 +79,7 @@ public final class Picsou {
   public static void main(String[] args) {
     StandardOutput.install();
     PrintWriter out = new PrintWriter(System.out, true, UTF_8);
-    int exitCode = commandLine(args.length == 0 ? "" : args[0]).setOut(out).execute(args);
+    int exitCode = commandLine(List.of(args)).setOut(out).execute(args);
     out.flush();
     System.exit(StandardOutput.exitCode(exitCode));
   }
@@ -83,26 +89,29 @@ public final class Picsou {
    * class path.
    */
   public static CommandLine commandLine() {
-    return commandLine("");
+    return commandLine(List.of());
   }
 
   /**
-   * If the first argument names one of the own subcommands, the others are left out, because
-   * building all of them would take most of a short command's time.
+   * Builds only the subcommands that the arguments need, because building all of them would take
+   * most of a short command's time.
    */
-  private static CommandLine commandLine(String firstArgument) {
+  private static CommandLine commandLine(List<String> arguments) {
+    List<MoreCommands> modules =
+        ServiceLoader.load(MoreCommands.class).stream().map(ServiceLoader.Provider::get).toList();
+    List<Class<?>> commands = new ArrayList<>(COMMANDS);
+    modules.forEach(module -> commands.addAll(module.commands()));
+    String first = arguments.isEmpty() ? "" : arguments.get(0);
+    Predicate<Class<?>> isNamed = each -> each.getAnnotation(Command.class).name().equals(first);
+    if (commands.stream().anyMatch(isNamed)) {
+      commands.removeIf(isNamed.negate());
+    }
+    boolean onlyLists = arguments.size() == 1 && HELP_OPTIONS.contains(first);
     Picsou picsou = new Picsou();
     CommandLine all = new CommandLine(picsou);
-    List<Class<?>> named =
-        COMMANDS.stream()
-            .filter(each -> each.getAnnotation(Command.class).name().equals(firstArgument))
-            .toList();
-    (named.isEmpty() ? COMMANDS : named).forEach(all::addSubcommand);
-    for (MoreCommands module : ServiceLoader.load(MoreCommands.class)) {
-      module.addSubcommands(all.getSubcommands());
-      if (named.isEmpty()) {
-        module.addCommands(all);
-      }
+    commands.forEach(each -> all.addSubcommand(onlyLists ? summary(each) : each));
+    if (!onlyLists) {
+      modules.forEach(module -> module.addSubcommands(all.getSubcommands()));
     }
     return all.setExecutionStrategy(
             parsed -> {
@@ -111,6 +120,14 @@ public final class Picsou {
               return new CommandLine.RunLast().execute(parsed);
             })
         .setExecutionExceptionHandler(new ErrorReport());
+  }
+
+  /** Returns what the list of commands shows of one. */
+  private static CommandSpec summary(Class<?> type) {
+    Command command = type.getAnnotation(Command.class);
+    CommandSpec summary = CommandSpec.create().name(command.name());
+    summary.usageMessage().header(command.header()).description(command.description());
+    return summary;
   }
 
   /** Java replaces bytes that the locale's encoding lacks. A prefix would then match no key. */

@@ -9,7 +9,6 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -41,8 +40,6 @@ class LauncherIT {
     Files.copy(SCRIPT, root.resolve("picsou"));
     assertThat(root.resolve("picsou").toFile().setExecutable(true)).isTrue();
     Files.writeString(target.resolve("class-path"), System.getProperty("java.class.path"));
-    Path archiver = Files.createDirectory(target.resolve("maven-archiver"));
-    Files.writeString(archiver.resolve("pom.properties"), "version=" + PluginVersion.current());
   }
 
   private Result launch(Path script, Map<String, String> environment, String... arguments)
@@ -107,29 +104,6 @@ class LauncherIT {
 
     assertThat(result.output()).contains("picsou log", "verify");
     assertThat(result.exitCode()).isZero();
-
-    Path classData = root.resolve("class-data/help.jsa");
-    byte[] damaged = Files.readAllBytes(classData);
-    Arrays.fill(damaged, damaged.length / 2, damaged.length, (byte) 0);
-    Files.delete(classData);
-    Files.write(classData, damaged);
-    assertThat(launch(root.resolve("picsou"), Map.of(), "log", "--help")).isEqualTo(result);
-  }
-
-  /** An archive that Java has to write at its end would delay the clients of a failover. */
-  @Test
-  void classDataIsWrittenOnlyByJava25AndNeverByAFailover() throws Exception {
-    Path script = root.resolve("picsou");
-    assertThat(launch(script, fakeJava("17"), "log", "stat").output()).doesNotContain("Archive");
-    assertThat(launch(script, fakeJava("25"), "connect", "failover").output())
-        .doesNotContain("Archive");
-    assertThat(launch(script, fakeJava("25"), "connect", "status").output())
-        .contains("AutoCreateSharedArchive", "class-data/connect.jsa");
-
-    Files.createFile(root.resolve("tools/picsou-cli/target/class-data/connect.jsa"));
-    assertThat(launch(script, fakeJava("25"), "connect", "failover").output())
-        .contains("class-data/connect.jsa")
-        .doesNotContain("AutoCreateSharedArchive");
   }
 
   private static void jarOf(Path classes, Path jar) {

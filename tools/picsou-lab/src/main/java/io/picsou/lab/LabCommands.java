@@ -2,17 +2,15 @@ package io.picsou.lab;
 
 import io.picsou.cli.MoreCommands;
 import io.picsou.lab.bench.BenchCommand;
+import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
 
 /** Adds the demos, the simulator and the benchmarks to the {@code picsou} command. */
 public final class LabCommands implements MoreCommands {
   @Override
-  public void addCommands(CommandLine picsou) {
-    picsou
-        .addSubcommand(new DemoCommand())
-        .addSubcommand(new SimCommand())
-        .addSubcommand(new BenchCommand());
+  public List<Class<?>> commands() {
+    return List.of(DemoCommand.class, SimCommand.class, BenchCommand.class);
   }
 
   @Override

@@ -164,7 +164,7 @@ class LogCrashTest {
             }
           })
           .withMessageContaining(
-              "%s is damaged: record %d at byte %d", log, intact.size() + 1, offset)
+              "%s is damaged: record %s at byte %s", log, intact.size() + 1, offset)
           .withMessageContaining("Restore the file");
     }
     Logs.assertSame(read, intact);

@@ -102,7 +102,8 @@ class RangeMemoryTest {
   static Stream<Arguments> shapes() {
     Random random = new Random(7);
     return Stream.of(
-        Arguments.of("padded numbers", texts("key-%08d"::formatted)),
+        Arguments.of(
+            "padded numbers", texts(number -> String.format(Locale.ROOT, "key-%08d", number))),
         Arguments.of("numbers", texts(i -> "key-" + i)),
         Arguments.of("uneven", uneven(random)),
         Arguments.of(
@@ -158,7 +159,7 @@ class RangeMemoryTest {
 
   @Test
   void endsIfTheOtherKeysWereDeletedMeanwhile() throws InterruptedException {
-    Keys keys = new Keys(texts("key-%08d"::formatted));
+    Keys keys = new Keys(texts(number -> String.format(Locale.ROOT, "key-%08d", number)));
     RangeRequest all = KeyIntervals.ALL.intervals().get(0).request().build();
     RangePages pages = new RangePages(keys::ask, 0, key -> true, all, new RangeMemory());
     pages.next();

@@ -1,6 +1,7 @@
 package io.picsou.etcd.replication.snapshot;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.picsou.etcd.client.EtcdConfig;
@@ -182,6 +183,10 @@ class LogOwnershipModelTest {
     LogOwner changed = new LogOwner(FIRST, "ffffffff", 1, false, false);
     // Connect restarts all tasks of a connector, and the others read the state before a snapshot.
     readers.removeIf(each -> each.own.connector().equals(FIRST));
+    if (owner().shared()) {
+      // The sources of a shared log leave the snapshot of other prefixes to the user.
+      etcd.put(KEYS.snapshotMarker(), ByteString.copyFromUtf8("begin"));
+    }
     settle(new Reader(changed, "true", true));
     readers.forEach(each -> each.seen = null);
     for (int i = 0; i < STEPS; i++) {
@@ -238,8 +243,13 @@ class LogOwnershipModelTest {
       settle(new Reader(new LogOwner("second", first.keys(), 1, true, false), "auto", false));
     }
 
-    new Reader(changes ? new LogOwner(FIRST, "ffffffff", 1, true, false) : first, "auto", true)
-        .registration.write();
+    Reader restarted =
+        new Reader(changes ? new LogOwner(FIRST, "ffffffff", 1, true, false) : first, "auto", true);
+    if (changes && isShared) {
+      assertThatThrownBy(restarted.registration::write).hasMessageContaining("other prefixes");
+    } else {
+      restarted.registration.write();
+    }
 
     assertThat(etcd.get(KEYS.snapshotMarker()).getValue())
         .isEqualTo(changes && !isShared ? SnapshotMarker.request(-1) : marker(first));
