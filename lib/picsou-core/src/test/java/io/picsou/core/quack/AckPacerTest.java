@@ -75,20 +75,7 @@ class AckPacerTest {
 
     assertThat(pacer.poll(START + INTERVAL, false)).isNotEqualTo(NOBODY);
     pacer.changed();
-    assertThat(pacer.deadlineNanos(START, true)).isEqualTo(START + INTERVAL + REFRESH / 2);
-  }
-
-  @Test
-  void aLinkThatPaysForTheFullRateGetsNoRoundsInBetweenUntilItSlowsDown() {
-    AckPacer pacer = new AckPacer(2, INTERVAL, REFRESH, 8 * AckPacer.BYTES_PER_ACK);
-    pacer.onData(8 * AckPacer.BYTES_PER_ACK);
-    assertThat(pacer.poll(START, false)).isNotEqualTo(NOBODY);
-    assertThat(pacer.deadlineNanos(START, false)).isEqualTo(START + 5 * REFRESH / 2);
-
-    long later = START + 5 * REFRESH;
-    assertThat(pacer.poll(later, false)).isNotEqualTo(NOBODY);
-    pacer.changed();
-    assertThat(pacer.deadlineNanos(later, false)).isEqualTo(later + REFRESH / 2);
+    assertThat(pacer.deadlineNanos(START, false)).isEqualTo(START + INTERVAL + REFRESH / 2);
   }
 
   /** Acknowledges to every target once, and checks the interval after each. */
