@@ -37,7 +37,7 @@ final class ReadmeResults {
     table.mirrorMaker();
     table.fileLink();
     table.recovery();
-    return "The table has medians of three rounds of release %s, and a clearly better result is in bold. All servers share one machine with two %s CPUs.\n\n%s"
+    return "The table has medians of three rounds of release %s or a later build, and a clearly better result is in bold. All servers share one machine with two %s CPUs.\n\n%s"
         .formatted(commonValue(table.releases), commonValue(table.cpuModels), table.rows);
   }
 
