@@ -111,11 +111,11 @@ final class ReadmeResults {
     row(
         "[Throughput through Connect](%s#mirrormaker-2) on loopback, with one replica, packed topics and entries of 1 kB",
         result.numberAfter("PACKED"),
-        result.numberAfter("MIRRORMAKER"),
+        result.numberAfter("MIRRORMAKER_PACKED"),
         RATE,
-        "with MirrorMaker 2 on plain records. It reaches %s if it copies Picsou's packed records, and Picsou reaches %s on plain ones."
+        "with MirrorMaker 2 on the same records. With plain records, it reaches %s, and Picsou %s."
             .formatted(
-                twoDigits(result.numberAfter("MIRRORMAKER_PACKED")),
+                twoDigits(result.numberAfter("MIRRORMAKER")),
                 twoDigits(result.numberAfter("PICSOU"))));
   }
 
