@@ -31,9 +31,11 @@ import io.picsou.etcd.replication.records.MirrorCheckpoint;
 import io.picsou.etcd.replication.records.RewriteRecord;
 import io.picsou.etcd.replication.write.ChangeSet;
 import io.picsou.etcd.replication.write.IdleCheckpointTimer;
+import io.picsou.etcd.replication.write.TooLargeException;
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.mirror.MirrorProgress.Phase;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
@@ -73,6 +75,9 @@ final class ActiveMirror implements AutoCloseable {
   static final class SourceIncompleteException extends RuntimeException {
     private static final long serialVersionUID = 1L;
   }
+
+  /** A revision of the source, and what it changes in the target. */
+  private record ChangedRevision(RevisionEvents events, ChangeSet changes) {}
 
   private final MirrorSettings settings;
   private final KeyRange range;
@@ -412,6 +417,7 @@ final class ActiveMirror implements AutoCloseable {
     Timer deadline = Timer.start(SLICE);
     while (prefetcher.await(Duration.ZERO) && !deadline.isExpired()) {
       ChangeSet changes = new ChangeSet();
+      List<ChangedRevision> batch = new ArrayList<>();
       RevisionEvents last = null;
       Timer batchDeadline = Timer.start(SLICE);
       for (RevisionEvents next = prefetcher.peek(); next != null; next = prefetcher.peek()) {
@@ -422,6 +428,9 @@ final class ActiveMirror implements AutoCloseable {
           break;
         }
         changes.addAll(more);
+        if (!more.isEmpty()) {
+          batch.add(new ChangedRevision(next, more));
+        }
         recordEvidence(next);
         last = next;
         prefetcher.take();
@@ -437,10 +446,40 @@ final class ActiveMirror implements AutoCloseable {
         chain.load(last.revision());
       }
       if (!changes.isEmpty()) {
-        write(changes);
+        writeBatch(batch, changes);
       }
       context.setAppliedRevision(checkpoint.revision().revision());
     }
+  }
+
+  /**
+   * Writes the merged changes of the revisions up to the checkpoint. If the target refuses their
+   * size, it gets fewer revisions at a time. A split by keys would tear small transactions apart.
+   */
+  private void writeBatch(List<ChangedRevision> batch, ChangeSet merged)
+      throws InterruptedException {
+    if (batch.size() == 1) {
+      write(merged);
+      return;
+    }
+    try {
+      target.writeAtomically(prepareWrite(merged), merged);
+      onWritten(merged);
+    } catch (TooLargeException e) {
+      LastRevision end = checkpoint.revision();
+      int half = batch.size() / 2;
+      writeUpTo(LastRevision.of(batch.get(half - 1).events()), batch.subList(0, half));
+      writeUpTo(end, batch.subList(half, batch.size()));
+    }
+  }
+
+  private void writeUpTo(LastRevision end, List<ChangedRevision> batch)
+      throws InterruptedException {
+    checkpoint = checkpoint.at(end);
+    chain.load(end.revision());
+    ChangeSet merged = new ChangeSet();
+    batch.forEach(revision -> merged.addAll(revision.changes()));
+    writeBatch(batch, merged);
   }
 
   /** Notes what a revision shows about the source, apart from its changes. */
@@ -543,12 +582,17 @@ final class ActiveMirror implements AutoCloseable {
   }
 
   private void write(ChangeSet changes) throws InterruptedException {
+    target.write(prepareWrite(changes), changes);
+    onWritten(changes);
+  }
+
+  /** Completes the changes, and returns the checkpoint to store with them. */
+  private MirrorCheckpoint prepareWrite(ChangeSet changes) throws InterruptedException {
     checkpoint = checkpoint.heldBy(leaderLease.id());
     if (isRecordedRevisionBehind(sourceRevision())) {
       changes.setSourceRevision(sourceRevision());
     }
-    target.write(toStore(checkpoint), changes);
-    onWritten(changes);
+    return toStore(checkpoint);
   }
 
   private boolean isRecordedRevisionBehind(long revision) throws InterruptedException {

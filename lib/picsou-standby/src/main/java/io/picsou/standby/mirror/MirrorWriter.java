@@ -227,15 +227,29 @@ final class MirrorWriter implements AutoCloseable {
   void write(MirrorCheckpoint next, ChangeSet changes) throws InterruptedException {
     List<ChangeSet> requests = new ArrayList<>(changes.split(MAX_REQUEST_BYTES));
     while (!requests.isEmpty()) {
-      failOnForeignWrites();
       MirrorCheckpoint written = requests.size() == 1 ? next : checkpoint.asPartial();
       ChangeSet request = requests.remove(0);
       try {
-        if (commit(written, request, writer.noForeignWrite(request)) == Outcome.REFUSED) {
-          requests.add(0, request);
+        writeAtomically(written, request);
+      } catch (TooLargeException e) {
+        requests.addAll(0, halve(request, e));
+      }
+    }
+  }
+
+  /** Writes the changes and the new checkpoint in one transaction. */
+  void writeAtomically(MirrorCheckpoint next, ChangeSet changes)
+      throws InterruptedException, TooLargeException {
+    while (true) {
+      failOnForeignWrites();
+      try {
+        if (commit(next, changes, writer.noForeignWrite(changes)) != Outcome.REFUSED) {
+          return;
         }
       } catch (TooLargeException e) {
-        requests.addAll(0, e.mayFitNow() ? List.of(request) : halve(request, e));
+        if (!e.mayFitNow()) {
+          throw e;
+        }
       }
     }
   }

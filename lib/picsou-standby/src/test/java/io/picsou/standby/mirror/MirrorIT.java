@@ -372,6 +372,28 @@ class MirrorIT {
   }
 
   @Test
+  void aBacklogThatTheTargetRefusesForItsSizeKeepsEachTransactionWhole(@TempDir Path own)
+      throws Exception {
+    try (EtcdCluster small = EtcdCluster.start(own, 1, "--max-request-bytes=40000");
+        EtcdClient target = small.client(0)) {
+      MirrorSettings settings =
+          MirrorRun.settings(both.from.endpoints(), small.endpoints(), "pairs/", "pairs/");
+      MirrorRun.sync(settings);
+      String value = "v".repeat(3_000);
+      for (int i = 0; i < 37; i++) {
+        both.source.txn(List.of(putOp("pairs/a" + i, value), putOp("pairs/b" + i, value + value)));
+      }
+      MirrorRun.sync(settings);
+
+      assertThat(data(target, "pairs/")).hasSize(74).isEqualTo(data(both.source, "pairs/"));
+      for (int i = 0; i < 37; i++) {
+        assertThat(target.get("pairs/a" + i).getModRevision())
+            .isEqualTo(target.get("pairs/b" + i).getModRevision());
+      }
+    }
+  }
+
+  @Test
   void splitsTransactionsThatTheTargetRefusesForTheirSize(@TempDir Path own) throws Exception {
     String value = "v".repeat(2_000);
     both.source.txn(IntStream.range(0, BATCH).mapToObj(i -> putOp("small/" + i, value)).toList());
