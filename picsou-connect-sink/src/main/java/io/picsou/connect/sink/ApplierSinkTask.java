@@ -8,7 +8,6 @@ import io.picsou.common.connect.TaskHost;
 import io.picsou.common.metrics.PositionMetrics;
 import io.picsou.connect.sink.topic.Gap;
 import io.picsou.connect.sink.topic.GapTimer;
-import io.picsou.connect.sink.topic.InvalidRecordException;
 import io.picsou.connect.sink.topic.KnownPosition;
 import io.picsou.connect.sink.topic.PartitionCursor;
 import io.picsou.connect.sink.topic.RecordDecoder;
@@ -287,7 +286,7 @@ abstract class ApplierSinkTask extends ReplicaSinkTask {
     for (SinkRecord record : records) {
       Frame frame = decoder.toFrame(record);
       if (decoder.rsm().isEmpty()) {
-        throw new InvalidRecordException(
+        throw new ConnectException(
             "%s has no header that names its log. Name the log in the setting %s."
                 .formatted(RecordDecoder.describe(record), RsmSettings.ID));
       }

@@ -1,6 +1,7 @@
 package io.picsou.connect.sink;
 
 import io.picsou.common.connect.PluginVersion;
+import io.picsou.common.connect.TaskHost;
 import io.picsou.connect.sink.topic.InvalidRecordException;
 import io.picsou.transport.StallMetrics;
 import java.util.ArrayList;
@@ -172,7 +173,9 @@ abstract class PerPartitionSinkTask extends SinkTask {
 
   /** Returns whether any replica but one may still run, in this task or in another. */
   private boolean hasOtherReplicas() {
-    boolean isOnlyTask = settings.getOrDefault("tasks.max", "1").strip().equals("1");
+    boolean isOnlyTask =
+        TaskHost.isEmbedded(settings)
+            || settings.getOrDefault("tasks.max", "1").strip().equals("1");
     return tasks.size() > 1 || (!isOnlyTask && stopped.size() + 1 < replicas());
   }
 

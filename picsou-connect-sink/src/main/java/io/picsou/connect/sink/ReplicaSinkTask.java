@@ -163,6 +163,16 @@ abstract class ReplicaSinkTask extends SinkTask {
       }
     } else if (!consumer.partition().topic().equals(partition.topic())) {
       throw severalLogs(partition);
+    } else if (partition.partition() < consumer.partition().partition()) {
+      // An incremental rebalance has assigned a surplus partition first.
+      TopicPartition early = consumer.partition();
+      if (consumer.highest() > 0) {
+        throw severalLogs(partition);
+      }
+      close(List.of(early));
+      assign(partition);
+      assign(early);
+      return;
     } else if (!consumer.partition().equals(partition)) {
       LOG.warn("{} is ignored, because the log is in {}", partition, consumer.partition());
       surplus.add(partition);

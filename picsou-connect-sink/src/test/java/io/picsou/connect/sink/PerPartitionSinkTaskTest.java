@@ -3,6 +3,7 @@ package io.picsou.connect.sink;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.common.connect.TaskHost;
 import io.picsou.connect.sink.topic.InvalidRecordException;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
@@ -185,6 +186,13 @@ class PerPartitionSinkTaskTest {
         .hasMessage("a stray record");
 
     tasks.close(List.of(ZERO, ONE));
+    tasks.start(TaskHost.embedded(Map.of("name", "shared", "tasks.max", "2")));
+    tasks.open(List.of(ZERO));
+    children.get(0).failure = new InvalidRecordException("a stray record");
+    assertThatThrownBy(() -> tasks.put(List.of(from(0, 7))), "picsou run has only one task")
+        .hasMessage("a stray record");
+
+    tasks.close(List.of(ZERO));
     tasks.start(Map.of("name", "shared", "tasks.max", "2"));
     tasks.open(List.of(ZERO));
     children.get(0).failure = new InvalidRecordException("a stray record");

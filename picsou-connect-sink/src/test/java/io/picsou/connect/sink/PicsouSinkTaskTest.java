@@ -241,6 +241,18 @@ class PicsouSinkTaskTest {
   }
 
   @Test
+  void findsItsLogIfASurplusPartitionIsAssignedFirst() {
+    TopicPartition own = new TopicPartition("log", 0);
+    task.close(Set.of(own));
+    task.open(Set.of(new TopicPartition("log", 1)));
+    task.open(Set.of(own));
+    worker.append(1, 30);
+    worker.round();
+
+    assertThat(sender.offered).isEqualTo(30);
+  }
+
+  @Test
   void sendersLeaveASurplusPartitionUnread() {
     Map<String, String> settings = new HashMap<>(SETTINGS);
     settings.remove("picsou.replica.id");

@@ -10,6 +10,7 @@ import io.picsou.core.vouch.LogFingerprint;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.connect.errors.ConnectException;
 import org.apache.kafka.connect.sink.SinkRecord;
 
 /**
@@ -167,7 +168,7 @@ public final class RecordDecoder {
   private void checkRsm(SinkRecord record) {
     String problem = rsmValidator.check(record.headers());
     if (problem != null) {
-      throw invalid(record, problem);
+      throw misconfigured(record, problem);
     }
   }
 
@@ -180,7 +181,7 @@ public final class RecordDecoder {
       buffer.duplicate().get(copy);
       return copy;
     }
-    throw invalid(
+    throw misconfigured(
         record,
         "has a %s of type %s instead of bytes. Set %s.converter to"
                 .formatted(part, value.getClass().getSimpleName(), part)
@@ -206,6 +207,11 @@ public final class RecordDecoder {
       throw invalid(
           record, "has a header " + name + " that is not encoded bytes: " + e.getMessage());
     }
+  }
+
+  /** A wrong setting affects all partitions, so it fails the task instead of stalling a replica. */
+  private static ConnectException misconfigured(SinkRecord record, String problem) {
+    return new ConnectException(describe(record) + " " + problem + ".");
   }
 
   private static InvalidRecordException invalid(SinkRecord record, String problem) {
