@@ -27,6 +27,10 @@
       <artifactId>picsou-transport</artifactId>
     </dependency>
     <dependency>
+      <groupId>io.picsou</groupId>
+      <artifactId>picsou-log</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
     </dependency>

@@ -6,6 +6,7 @@ import io.picsou.common.connect.RecordSettings;
 import io.picsou.common.connect.RsmReplicas;
 import io.picsou.common.connect.RsmSettings;
 import io.picsou.common.connect.SettingsGroup;
+import io.picsou.log.digest.DigestService;
 import io.picsou.rsm.file.FileConfig;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -20,7 +21,8 @@ public final class FileSinkConnector extends AbstractSinkConnector implements Co
           RecordSettings.sink(),
           RsmSettings.sink(),
           RsmReplicas.sink(),
-          new SettingsGroup("Log file", FileConfig.applierSettings()));
+          new SettingsGroup("Log file", FileConfig.applierSettings()),
+          DigestService.setting());
 
   /** Called by the worker. */
   public FileSinkConnector() {

@@ -1,16 +1,22 @@
 package io.picsou.connect.sink;
 
 import io.picsou.common.connect.TaskHost;
+import io.picsou.common.metrics.MetricRegistration;
+import io.picsou.log.FileOffset;
+import io.picsou.log.digest.DigestService;
 import io.picsou.rsm.EntryApplier;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.file.FileConfig;
 import java.nio.file.FileSystemException;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.apache.kafka.common.config.AbstractConfig;
 
 /** Appends to a log or a text file. */
 public final class FileSinkTask extends ApplierSinkTask {
+  private FileConfig file;
+
   /** Called by the worker. */
   public FileSinkTask() {
     this(0, System::nanoTime);
@@ -22,18 +28,24 @@ public final class FileSinkTask extends ApplierSinkTask {
 
   @Override
   SinkTarget newTarget(AbstractConfig config) {
+    file = new FileConfig(config);
     return new FileTarget(config);
   }
 
+  @Override
+  MetricRegistration offerInspection(Map<String, String> props, int replica) {
+    FileConfig copy = file;
+    DigestService.Files files = () -> copy.snapshot(FileOffset.after(0), Map.of());
+    return DigestService.open(props, replica, files, taskMetrics::durable)::close;
+  }
+
   private final class FileTarget implements SinkTarget {
-    private final FileConfig file;
     private final MisplacedCopy misplaced;
     private final RepairGuard repairs;
     private boolean hasRequestedCommit;
     private long checkpointed;
 
     FileTarget(AbstractConfig config) {
-      file = new FileConfig(config);
       misplaced = new MisplacedCopy(file.path());
       repairs = new RepairGuard(file.path(), config.getString(FileConfig.FORMAT).equals("lines"));
     }

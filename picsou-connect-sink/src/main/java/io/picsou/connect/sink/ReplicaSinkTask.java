@@ -65,6 +65,7 @@ abstract class ReplicaSinkTask extends SinkTask {
   private Map<String, String> settings;
 
   private volatile MetricRegistration positionMetrics = MetricRegistration.NONE;
+  private volatile MetricRegistration inspection = MetricRegistration.NONE;
   private RecordFilter filter;
   private boolean hasTransformations;
   private boolean paused;
@@ -105,6 +106,11 @@ abstract class ReplicaSinkTask extends SinkTask {
   /** Returns additional metrics of this kind of sink. Any thread may call the suppliers. */
   List<Supplier<? extends Record>> metrics() {
     return List.of();
+  }
+
+  /** Offers the destination of a replica for inspection, until the result is closed. */
+  MetricRegistration offerInspection(Map<String, String> props, int replica) {
+    return MetricRegistration.NONE;
   }
 
   /**
@@ -160,6 +166,7 @@ abstract class ReplicaSinkTask extends SinkTask {
                 partition.partition(),
                 replicas(),
                 this::position);
+        inspection = offerInspection(settings, partition.partition());
       }
     } else if (!consumer.partition().topic().equals(partition.topic())) {
       throw severalLogs(partition);
@@ -289,6 +296,7 @@ abstract class ReplicaSinkTask extends SinkTask {
     }
     taskMetrics.close();
     positionMetrics.close();
+    inspection.close();
     closeDestination();
     dropped.reset();
     consumer = null;
@@ -300,6 +308,7 @@ abstract class ReplicaSinkTask extends SinkTask {
   public void stop() {
     taskMetrics.close();
     positionMetrics.close();
+    inspection.close();
     closeDestination();
   }
 }

@@ -1,17 +1,20 @@
 package io.picsou.connect.source;
 
 import io.picsou.common.connect.ConnectorSettings;
+import io.picsou.common.connect.OffsetLinkSetting;
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.common.connect.RsmReplicas;
 import io.picsou.common.connect.RsmSettings;
 import io.picsou.common.connect.SettingsGroup;
 import io.picsou.connect.source.records.OffsetFormat;
+import io.picsou.log.digest.DigestService;
 import io.picsou.log.rotation.ListingRecord;
 import io.picsou.log.rotation.RotationFields;
 import io.picsou.log.rotation.RotationSettings;
 import io.picsou.rsm.file.FileConfig;
 import java.util.Set;
 import org.apache.kafka.common.config.AbstractConfig;
+import org.apache.kafka.common.config.ConfigDef;
 
 /** Reads a log or a text file, follows it as it grows, and writes one record for each entry. */
 public final class FileSourceConnector extends AbstractSourceConnector {
@@ -38,6 +41,7 @@ public final class FileSourceConnector extends AbstractSourceConnector {
           .and(
               "fingerprint",
               value -> value instanceof String text && text.matches("x([0-9a-f]{2})*"))
+          .and(OffsetLinkSetting.FIELD, String.class::isInstance)
           .and(RotationFields.LISTING, ListingRecord::isValid)
           .and("file", value -> value instanceof String name && name.matches("[^\\x00]+"))
           .and(
@@ -50,7 +54,9 @@ public final class FileSourceConnector extends AbstractSourceConnector {
               RecordSettings.source(),
               RsmSettings.source(),
               RsmReplicas.source(),
-              new SettingsGroup("Log file", FileConfig.readerSettings(), FileConfig::checkReader))
+              new SettingsGroup("Log file", FileConfig.readerSettings(), FileConfig::checkReader),
+              new SettingsGroup("Offsets", OffsetLinkSetting.define(new ConfigDef())),
+              DigestService.setting())
           .alsoValidating(
               new SettingsGroup(
                   "Rotation", FileConfig.readerSettings(), FileSourceConnector::checkPattern));

@@ -1,6 +1,7 @@
 package io.picsou.connect.source;
 
 import io.picsou.common.connect.ConnectorSettings;
+import io.picsou.common.connect.MetricsReport;
 import io.picsou.common.connect.OffsetLinkSetting;
 import io.picsou.common.connect.PathReport;
 import io.picsou.common.connect.RecordSettings;
@@ -27,7 +28,8 @@ public final class PicsouSourceConnector extends AbstractSourceConnector {
           new SettingsGroup(
               "Link", LinkConfig.define(new ConfigDef()), PicsouSourceConnector::check),
           new SettingsGroup("Offsets", OffsetLinkSetting.define(new ConfigDef())),
-          new SettingsGroup("Status", PathReport.define(new ConfigDef())));
+          new SettingsGroup("Status", PathReport.define(new ConfigDef())),
+          MetricsReport.setting());
 
   /** Called by the worker. */
   public PicsouSourceConnector() {

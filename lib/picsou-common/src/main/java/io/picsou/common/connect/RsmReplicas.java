@@ -1,5 +1,6 @@
 package io.picsou.common.connect;
 
+import io.picsou.common.Setting;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -43,15 +44,13 @@ public final class RsmReplicas {
   private static SettingsGroup group(Consumer<AbstractConfig> rules) {
     ConfigDef.Range range = ConfigDef.Range.atLeast(1);
     ConfigDef definition =
-        new ConfigDef()
-            .define(
-                SETTING,
-                ConfigDef.Type.INT,
-                null,
+        Setting.fixed(new ConfigDef(), SETTING, ConfigDef.Type.INT, null)
+            .valid(
                 ConfigDef.LambdaValidator.with(
                     (key, value) -> range.ensureValid(key, value == null ? 1 : value),
-                    range::toString),
-                ConfigDef.Importance.HIGH,
+                    range::toString))
+            .importance(ConfigDef.Importance.HIGH)
+            .documentedAs(
                 "Number of replicas that the connector runs. Replica i uses partition i of the"
                     + " topic, and {replica} stands for i in file.path, file.rotated.* and the settings of your"
                     + " reader or applier. If empty, the connector is one replica, and {replica}"

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * keys may belong to a newer worker or to a hosting platform. Connect ignores undefined settings,
  * so a misspelt key would silently leave the default in effect.
  */
-final class UnknownSettings {
+public final class UnknownSettings {
   /** The prefixes of the settings of all Picsou connectors. */
   private static final List<String> PICSOU_PREFIXES =
       List.of(
@@ -146,7 +146,7 @@ final class UnknownSettings {
   }
 
   /** Returns the setting of which a key is a misspelling, or null if there is none. */
-  private static String meant(Set<String> defined, String key) {
+  public static String meant(Set<String> defined, String key) {
     int typos = key.length() / CHARACTERS_PER_TYPO;
     int foreignTypos = Math.min(typos, MAX_FOREIGN_TYPOS);
     String own = nearest(defined, key);

@@ -22,6 +22,13 @@ public final class PositionMetrics {
   /** The component names are metric names. */
   private record Position(double entry, int replicas) {}
 
+  /**
+   * The setting in which {@code picsou connect} records the link of a pair of log files. It
+   * replaces the name of the log, which is that of its side, and so the same for all logs of that
+   * side.
+   */
+  public static final String PAIR_LINK = "command.link.id";
+
   private PositionMetrics() {}
 
   /**
@@ -43,7 +50,7 @@ public final class PositionMetrics {
     tags.put("role", role.name().toLowerCase(Locale.ROOT));
     // picsou status would take a bean with the tag connector for a replica.
     tags.put("name", settings.getOrDefault("name", ""));
-    tags.put("log", log);
+    tags.put("log", settings.getOrDefault(PAIR_LINK, log));
     tags.put("topic", topic);
     tags.put("partition", Integer.toString(partition));
     return JmxMetrics.register(

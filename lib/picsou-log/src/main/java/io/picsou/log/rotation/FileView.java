@@ -241,6 +241,13 @@ public final class FileView implements Closeable {
       return count;
     }
 
+    @Override
+    public long skip(long bytes) {
+      long skipped = Math.max(0, Math.min(bytes, file.size() - position));
+      position += skipped;
+      return skipped;
+    }
+
     /** {@link GZIPInputStream} looks for a further member only if bytes are available. */
     @Override
     public int available() {

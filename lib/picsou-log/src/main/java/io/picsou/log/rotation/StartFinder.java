@@ -138,7 +138,8 @@ public final class StartFinder {
                 name));
   }
 
-  private int findOffset(Listing listing) throws IOException {
+  /** Returns the index of the file that has the offset. */
+  int findOffset(Listing listing) throws IOException {
     if (!offset.hasChecksum() && listing.current().isPresent()) {
       return listing.last(); // Offsets of 1.1.0 have no checksum, and are in the current file.
     }

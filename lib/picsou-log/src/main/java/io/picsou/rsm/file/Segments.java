@@ -44,6 +44,13 @@ final class Segments {
     return log.resolve(String.format(Locale.ROOT, "%020d.log", base));
   }
 
+  /** Returns the base in a file name, unless that is not the name of a segment. */
+  static Optional<Long> baseOf(String name) {
+    return Optional.of(name)
+        .filter(NAME.asMatchPredicate())
+        .map(each -> Long.parseLong(each.replace(".log", "")));
+  }
+
   /** Returns whether a file is a segment of a directory whose last checkpoint is that of text. */
   static boolean isText(Path file) throws IOException {
     Path log = file.getParent();
@@ -71,9 +78,7 @@ final class Segments {
     try (DirectoryStream<Path> files = Files.newDirectoryStream(log)) {
       for (Path file : files) {
         String name = file.getFileName().toString();
-        if (NAME.matcher(name).matches()) {
-          bases.add(Long.parseLong(name.replace(".log", "")));
-        }
+        baseOf(name).ifPresent(bases::add);
         hasLock |= name.equals(LOCK);
         hasOthers |= !name.startsWith(".") && !name.equals("lost+found");
       }

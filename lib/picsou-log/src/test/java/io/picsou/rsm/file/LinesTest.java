@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
+import io.picsou.log.FileBytes;
 import io.picsou.log.FileOffset;
 import io.picsou.rsm.SetBackException;
 import java.io.IOException;
@@ -104,9 +105,9 @@ class LinesTest {
         Arrays.fill(bytes, (byte) other);
         bytes[at] = '\n';
 
-        assertThat(LineScanner.lineEnd(bytes, 0, bytes.length)).isEqualTo(at);
-        assertThat(LineScanner.lineEnd(bytes, at + 1, bytes.length)).isEqualTo(bytes.length);
-        assertThat(LineScanner.lineEnd(bytes, 0, at / 2)).isEqualTo(at / 2);
+        assertThat(FileBytes.lineEnd(bytes, 0, bytes.length)).isEqualTo(at);
+        assertThat(FileBytes.lineEnd(bytes, at + 1, bytes.length)).isEqualTo(bytes.length);
+        assertThat(FileBytes.lineEnd(bytes, 0, at / 2)).isEqualTo(at / 2);
       }
     }
   }

@@ -11,6 +11,7 @@ import io.picsou.standby.pair.control.TaskPlacement;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.Manifests;
 import io.picsou.standby.pair.model.Pair;
+import io.picsou.standby.pair.model.PairKind;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.model.ProgressOutput;
@@ -34,8 +35,8 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "check",
     description = {
-      "Checks the workers, their plugins and policies, the connectors' settings, the topics, and the"
-          + " logins and permissions at both etcd clusters, and whether a promotion would be refused."
+      "Checks the workers, their plugins and policies, the connectors' settings and the topics. For"
+          + " etcd, it also checks the logins and permissions at both clusters, and whether a promotion would be refused."
           + " Changes nothing.",
       "Prints one line for each finding: ok, warning, error, or unknown for what it cannot see."
           + " The exit code is 1 if there is an error."
@@ -47,7 +48,8 @@ final class CheckCommand implements Callable<Integer> {
       index = "1",
       arity = "0..1",
       paramLabel = "FROM",
-      description = "Check only the direction from this side. Default: both, as a failover needs")
+      description =
+          "Check only the direction from this side. Default: for etcd both, as a failover needs")
   private String from;
 
   @Mixin private RestLogin login;
@@ -68,16 +70,25 @@ final class CheckCommand implements Callable<Integer> {
     }
   }
 
+  private List<PairLink> directions(Pair pair) {
+    if (pair.kind() == PairKind.FILES) {
+      return List.of(PairArguments.onlyDirection(pair.logFiles().orElseThrow(), from, null));
+    }
+    return (from == null ? pair.sides() : List.of(pair.side(from)))
+        .stream()
+            .map(source -> PairLink.withNewId(pair, source, pair.other(source), false))
+            .toList();
+  }
+
   private int check(Pair pair, PairSession session) throws InterruptedException {
     PairWorkers workers = session.workers();
     List<Finding> ofStandbys = new ArrayList<>();
     PrintWriter out = spec.commandLine().getOut();
     Preflight preflight = workers.preflight();
     List<TaskPlacement.Risk> risks = new ArrayList<>();
-    for (PairSide source : from == null ? pair.sides() : List.of(pair.side(from))) {
-      PairLink link = PairLink.withNewId(pair, source, pair.other(source), false);
+    for (PairLink link : directions(pair)) {
       preflight.check(link);
-      if (!preflight.sawUnreachableSide()) {
+      if (pair.kind() == PairKind.ETCD && !preflight.sawUnreachableSide()) {
         ofStandbys.addAll(session.checkStandby(link));
       }
       Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);

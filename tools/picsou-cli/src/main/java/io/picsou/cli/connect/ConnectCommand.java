@@ -2,11 +2,11 @@ package io.picsou.cli.connect;
 
 import picocli.CommandLine.Command;
 
-/** {@code picsou connect}: mirrors one etcd cluster to another through Kafka Connect. */
+/** {@code picsou connect}: replicates etcd or log files through Kafka Connect. */
 @Command(
     name = "connect",
     description = {
-      "Keeps an etcd cluster equal to another by Kafka Connect workers on both sides.",
+      "Replicates etcd or log files through the Kafka Connect workers of two sites.",
       "PAIR is a properties file with the addresses of both sides, such as"
           + " examples/pair.properties. Each command may be repeated: it resumes where it"
           + " stopped."

@@ -15,6 +15,7 @@ import io.picsou.standby.failover.Site;
 import io.picsou.standby.pair.check.SplitCheck;
 import io.picsou.standby.pair.control.PairSession;
 import io.picsou.standby.pair.model.Pair;
+import io.picsou.standby.pair.model.PairKind;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.model.ProgressOutput;
@@ -71,15 +72,22 @@ final class FailoverCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    Pair pair = file.read();
+    if (pair.kind() == PairKind.FILES) {
+      throw new InvalidConfigurationException(
+          List.of(
+              ("Log files have no failover, because a copy has no role to change: it is an ordinary file. Before anything else"
+                      + " writes to a copy, end the link with: picsou connect stop %s --remove")
+                  .formatted(pair.argument())));
+    }
     try (ProgressOutput out = options.begin()) {
       RevocationWait.around(
-          () -> file.read().side(to).etcd().config(), out::say, () -> failOver(out));
+          () -> pair.side(to).etcd().config(), out::say, () -> failOver(pair, out));
     }
     return ExitCode.OK;
   }
 
-  private void failOver(ProgressOutput out) throws InterruptedException {
-    Pair pair = file.read();
+  private void failOver(Pair pair, ProgressOutput out) throws InterruptedException {
     PairSide primary = pair.side(to);
     PairSide old = pair.other(primary);
     PairLink forward = PairLink.withNewId(pair, old, primary, false);

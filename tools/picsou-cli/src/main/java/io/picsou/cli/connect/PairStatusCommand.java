@@ -19,6 +19,7 @@ import io.picsou.standby.pair.model.Background;
 import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.Pair;
+import io.picsou.standby.pair.model.PairKind;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.model.ProgressOutput;
@@ -51,7 +52,8 @@ import picocli.CommandLine.Spec;
       "Reports which side is the primary, how old the copy is, and whether it would survive the loss of any one worker.",
       "It needs no JMX, works while a side is down, and changes nothing. The exit code is 1 if a side"
           + " does not answer or is not one cluster, a task does not run, or the copy is missing, incomplete, too old or of another history.",
-      "It warns of whatever would make a promotion refuse."
+      "It warns of whatever would make a promotion refuse.",
+      "For log files, it says how many lines the copy is behind, or which hop is broken and why."
     })
 final class PairStatusCommand implements Callable<Integer> {
   @Mixin private PairFile file;
@@ -108,6 +110,14 @@ final class PairStatusCommand implements Callable<Integer> {
   public Integer call() throws IOException, InterruptedException {
     Pair pair = file.read();
     RestSecurity security = login.security();
+    if (pair.kind() == PairKind.FILES) {
+      return new LogCommands(
+              pair.logFiles().orElseThrow(),
+              security,
+              Duration.ofSeconds(timeoutSeconds),
+              spec.commandLine().getOut())
+          .status(maxAgeSeconds, json);
+    }
     Map<String, Callable<List<Response>>> queries = new LinkedHashMap<>();
     for (PairSide side : pair.sides()) {
       queries.put("The etcd cluster of " + side, () -> askEtcd(pair, security, side));
@@ -314,7 +324,7 @@ final class PairStatusCommand implements Callable<Integer> {
       return LinkPaths.UNKNOWN;
     }
     Callable<List<LinkPaths>> query =
-        () -> List.of(LinkPaths.ask(standby, found.get(ConnectorRole.PICSOU_SOURCE)));
+        () -> List.of(LinkPaths.ask(standby, found.get(ConnectorRole.RECEIVER)));
     return new ParallelQuery(Duration.ofSeconds(timeoutSeconds))
         .run(Map.of("The receivers", query)).stream().findFirst().orElse(LinkPaths.UNKNOWN);
   }

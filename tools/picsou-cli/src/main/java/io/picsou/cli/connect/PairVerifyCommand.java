@@ -12,6 +12,7 @@ import io.picsou.standby.mirror.MirrorCheck;
 import io.picsou.standby.pair.check.SplitCheck;
 import io.picsou.standby.pair.control.PairSession;
 import io.picsou.standby.pair.model.Pair;
+import io.picsou.standby.pair.model.PairKind;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.model.ProgressOutput;
@@ -34,7 +35,8 @@ import picocli.CommandLine.Spec;
     name = "verify",
     description = {
       "Compares the keys of the standby with those of the primary at the standby's checkpoint, and prints each key that differs. Clients may keep writing.",
-      "It needs no workers, and changes nothing. The exit code is 1 if a key differs, or if the sides cannot be compared. It does not check the age of the copy."
+      "For etcd, it needs no workers. It changes nothing. The exit code is 1 if a key differs, or if the sides cannot be compared. It does not check the age of the copy.",
+      "For log files, the workers compute digests of the log and of each copy. It names the first line that differs, and the lines that it cannot check."
     })
 final class PairVerifyCommand implements Callable<Integer> {
   @Mixin private PairFile file;
@@ -46,6 +48,7 @@ final class PairVerifyCommand implements Callable<Integer> {
       description = "The longest time to wait without any progress. Default: ${DEFAULT-VALUE}")
   private long timeoutSeconds;
 
+  @Mixin private RestLogin login;
   @Spec private CommandSpec spec;
 
   /** It prints to standard error, so that standard output has only the result. */
@@ -60,6 +63,13 @@ final class PairVerifyCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     Pair pair = file.read();
     PrintWriter out = spec.commandLine().getOut();
+    if (pair.kind() == PairKind.FILES) {
+      try (ProgressOutput err = ProgressOutput.start(spec.commandLine().getErr())) {
+        Duration timeout = Duration.ofSeconds(timeoutSeconds);
+        return new LogCommands(pair.logFiles().orElseThrow(), login.security(), timeout, out)
+            .verify(err);
+      }
+    }
     try (ProgressOutput err = ProgressOutput.start(spec.commandLine().getErr());
         PairSession session =
             new PairSession(

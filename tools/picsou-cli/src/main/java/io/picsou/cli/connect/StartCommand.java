@@ -4,7 +4,11 @@ import io.picsou.cli.failover.RescueOptions;
 import io.picsou.etcd.replication.records.Scope;
 import io.picsou.standby.failover.Executor;
 import io.picsou.standby.pair.check.SplitCheck;
+import io.picsou.standby.pair.control.LogCatchUp;
+import io.picsou.standby.pair.control.LogConnectors;
 import io.picsou.standby.pair.control.PairSession;
+import io.picsou.standby.pair.model.LogAndCopy;
+import io.picsou.standby.pair.model.PairKind;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.ProgressOutput;
 import io.picsou.standby.planner.Request;
@@ -16,15 +20,15 @@ import picocli.CommandLine.ExitCode;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** {@code picsou connect start}: one side becomes a standby of the other. */
+/** {@code picsou connect start}: one side gets a copy of the other. */
 @Command(
     name = "start",
     description = {
-      "Registers the four connectors that replicate FROM to TO, and waits until TO has all keys.",
+      "Registers the four connectors that replicate FROM to TO, and waits until TO has all keys or lines.",
       "If the connectors exist, it applies the settings of the file, and starts those that are"
-          + " stopped or have failed. That includes a change of the members of either side, which"
+          + " stopped or have failed. For etcd, that includes a change of the members of either side, which"
           + " needs no new copy.",
-      "If Kafka or Connect has lost records, topics, offsets or connectors, it resumes from the"
+      "If Kafka or Connect has lost records, topics, offsets or connectors, etcd resumes from the"
           + " checkpoint of TO.",
       "With command.manifests.directory in the file, it writes the connectors there, and waits for their deployment.",
       "It changes nothing if TO has writes that FROM never had, unless --replace allows that."
@@ -36,7 +40,8 @@ final class StartCommand implements Callable<Integer> {
       names = "--replace",
       description =
           "Make a new copy, even if TO is a standby already. Keys of TO that differ from FROM are"
-              + " saved to a rescue file, and then overwritten.")
+              + " saved to a rescue file, and then overwritten. For log files: remove the link, and"
+              + " read the log again from its oldest file. An existing copy is never overwritten.")
   private boolean replace;
 
   @Option(
@@ -56,6 +61,10 @@ final class StartCommand implements Callable<Integer> {
 
     try (ProgressOutput out = options.begin();
         PairSession session = options.open(wanted.pair(), out, null, rescue.dryRun())) {
+      if (wanted.pair().kind() == PairKind.FILES) {
+        startLogFiles(session, out, wanted.pair().logFiles().orElseThrow());
+        return ExitCode.OK;
+      }
       SplitCheck.require(wanted.pair(), null);
       Scope scope = wanted.keys();
       if (!scope.equals(Scope.ALL)) {
@@ -84,5 +93,15 @@ final class StartCommand implements Callable<Integer> {
       }
     }
     return ExitCode.OK;
+  }
+
+  private void startLogFiles(PairSession session, ProgressOutput out, LogAndCopy files)
+      throws InterruptedException {
+    LogConnectors link = new LogConnectors(session, files);
+    out.beginStep("checking the workers");
+    boolean hasChanged = link.start(replace, rescue.dryRun());
+    if (!rescue.dryRun()) {
+      session.say(new LogCatchUp(session, link, out).await(hasChanged).lag());
+    }
   }
 }

@@ -3,10 +3,13 @@ package io.picsou.cli.connect;
 import io.picsou.rsm.RsmException;
 import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.standby.failover.RepairStore;
+import io.picsou.standby.pair.control.LogConnectors;
 import io.picsou.standby.pair.control.PairConnectors;
 import io.picsou.standby.pair.control.PairSession;
+import io.picsou.standby.pair.control.Removal;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.Pair;
+import io.picsou.standby.pair.model.PairKind;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.model.ProgressOutput;
@@ -34,7 +37,10 @@ import picocli.CommandLine.Option;
 final class StopCommand implements Callable<Integer> {
   @Mixin private PairFile file;
 
-  @Option(names = "--remove", description = "Delete them as well. The next start makes a new copy.")
+  @Option(
+      names = "--remove",
+      description =
+          "Delete them and their offsets as well, and list the topics and copies that remain. The next start makes a new copy.")
   private boolean remove;
 
   @Mixin private ConnectOptions options;
@@ -52,18 +58,24 @@ final class StopCommand implements Callable<Integer> {
         PairSession session = options.open(pair, out, null, /* dryRun= */ false)) {
       Set<String> problems = new HashSet<>();
       List<PairConnectors> own = new ArrayList<>();
-      for (PairSide from : pair.sides()) {
-        own.addAll(
-            find(session, PairLink.withNewId(pair, from, pair.other(from), false), problems));
+      if (pair.kind() == PairKind.FILES) {
+        own.addAll(new LogConnectors(session, pair.logFiles().orElseThrow()).find(problems));
+      } else {
+        for (PairSide from : pair.sides()) {
+          own.addAll(
+              find(session, PairLink.withNewId(pair, from, pair.other(from), false), problems));
+        }
       }
+      Removal removal = new Removal(session);
       for (PairConnectors each : own) {
         if (remove) {
           recordRemoval(session, each);
-          each.remove(session.reconciler(each.direction()));
+          removal.remove(each);
         } else {
           each.stop(session.reconciler(each.direction()));
         }
       }
+      removal.listLeftovers();
       if (!problems.isEmpty()) {
         throw RsmException.fatal(
             "%s%nRepeat this command when all workers answer."
@@ -79,12 +91,14 @@ final class StopCommand implements Callable<Integer> {
    */
   private static void recordRemoval(PairSession session, PairConnectors receiving)
       throws InterruptedException {
-    if (!receiving.found().containsKey(ConnectorRole.ETCD_SINK) || receiving.link().isEmpty()) {
+    if (receiving.direction().pair().kind() != PairKind.ETCD
+        || !receiving.found().containsKey(ConnectorRole.WRITER)
+        || receiving.link().isEmpty()) {
       return;
     }
     PairLink direction = receiving.direction();
     PairLink named =
-        direction.withLog(direction.from(), receiving.setting(ConnectorRole.ETCD_SINK, "rsm.id"));
+        direction.withLog(direction.from(), receiving.setting(ConnectorRole.WRITER, "rsm.id"));
     try {
       RepairStore.recordRemoval(session.site(named, named.to()), receiving.link());
     } catch (RsmException | InvalidConfigurationException | ConfigException e) {

@@ -76,7 +76,7 @@ final class FakeLink implements AutoCloseable {
                 EtcdConfig.of(source).member(0),
                 new EtcdReaderOptions(
                     source.get("rsm.id"),
-                    link.substring(0, "a-to-b-".length()) + ConnectorRole.ETCD_SOURCE,
+                    link.substring(0, "a-to-b-".length()) + ConnectorRole.READER,
                     0,
                     0,
                     Long.MAX_VALUE),

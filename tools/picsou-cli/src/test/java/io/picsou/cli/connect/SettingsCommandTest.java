@@ -158,7 +158,7 @@ class SettingsCommandTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "a.etcd.usr=me | a.etcd.usr: none of the mirror's connectors has such a setting",
+        "a.etcd.usr=me | a.etcd.usr: none of the pair's connectors has such a setting",
         "c.etcd.user=me | c.etcd.user: none",
         "c.workers=wc | names the workers of a, b, c; it needs two sides",
         "a.topic=x | a.topic: the command sets that itself",

@@ -1,6 +1,7 @@
 package io.picsou.standby.pair.check;
 
 import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.ConnectorType;
 import io.picsou.standby.pair.model.PairLink;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ final class ConsumerCheck {
                   + "=consumer, a bug of Kafka Connect can fail the sinks in"
                   + " any rebalance. Remove it from the pair file"));
     }
-    if (role != ConnectorRole.ETCD_SINK || listsJmxReporter(settings)) {
+    if (link.type(role) != ConnectorType.ETCD_SINK || listsJmxReporter(settings)) {
       return findings;
     }
     // Kafka 3 adds the reporter to any list, unless it is told not to.

@@ -38,7 +38,7 @@ public record ExpiryCheck(Instant now) {
         ofFile(
             side + ": the link certificate",
             () -> {
-              OwnCertificate own = link.certificate(ConnectorRole.PICSOU_SINK);
+              OwnCertificate own = link.certificate(ConnectorRole.SENDER);
               return own == null ? null : own.chain();
             }));
     findings.addAll(

@@ -1,7 +1,7 @@
 package io.picsou.standby.pair.check;
 
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SINK;
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SOURCE;
+import static io.picsou.standby.pair.model.ConnectorRole.RECEIVER;
+import static io.picsou.standby.pair.model.ConnectorRole.SENDER;
 import static io.picsou.standby.pair.model.PairSide.items;
 
 import io.picsou.common.HostPorts;
@@ -41,8 +41,8 @@ public final class LinkEndsCheck {
 
   private LinkEndsCheck(PairLink link, Function<ConnectorRole, Map<String, String>> settings) {
     this.link = link;
-    senders = settings.apply(PICSOU_SINK);
-    receivers = settings.apply(PICSOU_SOURCE);
+    senders = settings.apply(SENDER);
+    receivers = settings.apply(RECEIVER);
     for (Runnable rule :
         List.<Runnable>of(
             this::checkHandshake, this::checkTls, this::checkWindows, this::checkPorts)) {
@@ -77,8 +77,8 @@ public final class LinkEndsCheck {
     LinkEndsCheck old = new LinkEndsCheck(link, before::get);
     LinkEndsCheck changed = new LinkEndsCheck(link, after::get);
     changed.findings.keySet().removeAll(old.findings.keySet());
-    // Only senders that keep connecting to the receivers' own ports are known to have no mapping.
-    if (!old.places().equals(changed.places()) || !old.usesOwnPorts()) {
+    // Only hosts at which senders have reached the receivers' own ports are known not to map them.
+    if (!old.usesOwnPorts() || !old.hosts().containsAll(changed.hosts())) {
       changed.findings.remove(LinkKeys.PLACES);
     }
     return changed.findings.values().stream().map(each -> each.text() + ".").toList();
@@ -144,8 +144,9 @@ public final class LinkEndsCheck {
   }
 
   private void checkWindows() {
-    long send = Long.parseLong(PICSOU_SINK.effectiveValue(senders, LinkKeys.SEND_WINDOW));
-    long receive = Long.parseLong(PICSOU_SOURCE.effectiveValue(receivers, LinkKeys.RECEIVE_WINDOW));
+    long send = Long.parseLong(link.type(SENDER).effectiveValue(senders, LinkKeys.SEND_WINDOW));
+    long receive =
+        Long.parseLong(link.type(RECEIVER).effectiveValue(receivers, LinkKeys.RECEIVE_WINDOW));
     if (send > LinkOptions.roomFor(receive)) {
       findings.put(
           LinkKeys.SEND_WINDOW,
@@ -176,20 +177,21 @@ public final class LinkEndsCheck {
       return;
     }
     // A host that is no worker is probably a load balancer, which has its own ports.
-    boolean isDirect =
-        link.to().addresses().stream()
-            .anyMatch(worker ->
-                places.stream().anyMatch(each -> each.host().equals(worker.base().getHost())));
+    boolean isDirect = places.stream().anyMatch(link.to()::namesWorker);
     findings.put(
         LinkKeys.PLACES,
         new Finding(
             isDirect ? Finding.Level.WARNING : Finding.Level.UNKNOWN,
-            "%s: %s is %s, but the senders connect to other ports. Change %1$s.%s too, unless the ports are mapped"
+            "%s: %s is %s, but the senders connect to other ports. Give it and %1$s.%s the same ports, or set only one of them, unless the ports are mapped"
                 .formatted(link.to(), LinkKeys.LISTEN, listen, LinkKeys.PLACES)));
   }
 
   private List<String> places() {
     return items(senders.getOrDefault(LinkKeys.PLACES, ""));
+  }
+
+  private List<String> hosts() {
+    return places().stream().map(each -> each.replaceFirst(":[^:]*$", "")).toList();
   }
 
   private boolean usesOwnPorts() {

@@ -5,6 +5,7 @@ import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.EtcdConnection;
+import io.picsou.standby.pair.model.PairKind;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.rest.RegisteredConnector;
@@ -52,26 +53,29 @@ public final class Preflight {
 
   /** Checks one direction. */
   public void check(PairLink link) throws InterruptedException {
+    boolean hasEtcd = link.pair().kind() == PairKind.ETCD;
     link.to().gatewayWarning().map(Finding::warning).ifPresent(findings::add);
     for (PairSide side : List.of(link.from(), link.to())) {
       attempt(() -> checkConnect(link, side));
-      attempt(() -> findings.addAll(EtcdCheck.run(link, side, etcd.apply(side))));
+      if (hasEtcd) {
+        attempt(() -> findings.addAll(EtcdCheck.run(link, side, etcd.apply(side))));
+      }
     }
-    if (!unreachable) {
+    if (hasEtcd && !unreachable) {
       attempt(() -> checkStandby(link));
     }
     findings.addAll(LinkEndsCheck.findings(link));
     findings.addAll(new TlsCheck(link).run());
     WorkerCheck from = checked.get(link.from());
     WorkerCheck to = checked.get(link.to());
-    String topic = link.topic(ConnectorRole.ETCD_SOURCE);
+    String topic = link.topic(ConnectorRole.READER);
     if (from != null
         && to != null
         && from.sharesKafkaWith(to)
-        && topic.equals(link.topic(ConnectorRole.PICSOU_SOURCE))) {
+        && topic.equals(link.topic(ConnectorRole.RECEIVER))) {
       findings.add(
           Finding.error(
-              "both sides use topic %s of the same Kafka cluster. Name four different topics"
+              "both sides use topic %s of the same Kafka cluster. Name different topics"
                   .formatted(topic)));
     }
   }

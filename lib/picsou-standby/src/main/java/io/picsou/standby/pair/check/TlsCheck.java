@@ -1,7 +1,7 @@
 package io.picsou.standby.pair.check;
 
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SINK;
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SOURCE;
+import static io.picsou.standby.pair.model.ConnectorRole.RECEIVER;
+import static io.picsou.standby.pair.model.ConnectorRole.SENDER;
 
 import io.picsou.common.tls.OwnCertificate;
 import io.picsou.common.tls.TlsLoader;
@@ -37,20 +37,20 @@ record TlsCheck(PairLink link) {
   private static final Pattern TRUST_SETTING = Pattern.compile("truststore|tls\\.ca$");
 
   List<Finding> run() {
-    boolean sends = LinkTls.isOn(link.settings(PICSOU_SINK)::get);
-    if (sends != LinkTls.isOn(link.settings(PICSOU_SOURCE)::get)) {
+    boolean sends = LinkTls.isOn(link.settings(SENDER)::get);
+    if (sends != LinkTls.isOn(link.settings(RECEIVER)::get)) {
       return List.of(); // LinkEndsCheck reports it.
     }
     if (!sends) {
       return LinkEndsCheck.lacksTls(link) ? List.of() : List.of(Finding.ok(plaintext()));
     }
-    return secret(PICSOU_SINK).isEmpty() && secret(PICSOU_SOURCE).isEmpty()
-        ? List.of(check(PICSOU_SINK, PICSOU_SOURCE), check(PICSOU_SOURCE, PICSOU_SINK))
+    return secret(SENDER).isEmpty() && secret(RECEIVER).isEmpty()
+        ? List.of(check(SENDER, RECEIVER), check(RECEIVER, SENDER))
         : List.of(checkSecrets());
   }
 
   private String plaintext() {
-    String protocol = link.settings(PICSOU_SOURCE).getOrDefault(LinkKeys.SECURITY_PROTOCOL, "");
+    String protocol = link.settings(RECEIVER).getOrDefault(LinkKeys.SECURITY_PROTOCOL, "");
     return protocol.isBlank()
         ? "the link stays on the loopback interface, so it needs no TLS"
         : "the link is not encrypted, as %s says".formatted(LinkKeys.SECURITY_PROTOCOL);
@@ -62,9 +62,9 @@ record TlsCheck(PairLink link) {
 
   private Finding checkSecrets() {
     try {
-      return !secret(PICSOU_SINK).isEmpty()
-              && !secret(PICSOU_SOURCE).isEmpty()
-              && certificateOfSecret(PICSOU_SINK).equals(certificateOfSecret(PICSOU_SOURCE))
+      return !secret(SENDER).isEmpty()
+              && !secret(RECEIVER).isEmpty()
+              && certificateOfSecret(SENDER).equals(certificateOfSecret(RECEIVER))
           ? Finding.ok("both sides have the same secret, so the link uses TLS")
           : Finding.warning(
               "the sides do not have the same %s, so the link cannot connect"

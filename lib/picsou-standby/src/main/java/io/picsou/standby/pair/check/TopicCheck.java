@@ -2,6 +2,7 @@ package io.picsou.standby.pair.check;
 
 import io.picsou.rsm.RsmException;
 import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.PairKind;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
 import java.time.Duration;
@@ -112,7 +113,7 @@ public final class TopicCheck {
       return List.of(
           Finding.error(
               about(
-                      "has %s partitions, but needs one for each etcd member. Create a topic with %s, and name it in %s.%s")
+                      "has %s partitions, but needs one for each replica. Create a topic with %s, and name it in %s.%s")
                   .formatted(partitions, requirements(), side.name(), setting)));
     }
     return checkConfig(configOf(admin, topic));
@@ -144,6 +145,9 @@ public final class TopicCheck {
           Finding.error(
               about("has max.message.bytes=%s. Raise it, or lower producer.override.batch.size=%s")
                   .formatted(limit, batch)));
+    } else if (link.pair().kind() == PairKind.FILES) {
+      // The limits below come from etcd's revisions and snapshots.
+      return findings.isEmpty() ? List.of(Finding.ok(about("is suitable"))) : findings;
     } else if (limit < LARGEST_RECORD) {
       findings.add(
           Finding.warning(

@@ -1,12 +1,13 @@
 package io.picsou.standby.pair.check;
 
-import static io.picsou.standby.pair.model.ConnectorRole.ETCD_SINK;
-import static io.picsou.standby.pair.model.ConnectorRole.ETCD_SOURCE;
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SINK;
+import static io.picsou.standby.pair.model.ConnectorRole.READER;
+import static io.picsou.standby.pair.model.ConnectorRole.SENDER;
+import static io.picsou.standby.pair.model.ConnectorRole.WRITER;
 
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.PairKind;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.rest.FailureCause;
 import io.picsou.standby.pair.rest.RegisteredConnector;
@@ -52,7 +53,10 @@ public enum Tuning {
   /** The timeout doubles with each attempt, so slow connections still succeed. */
   CONNECTION_TIMEOUT(null),
 
-  /** The sender's validation refuses this on a Byzantine link. */
+  /**
+   * The sender's validation refuses this on a Byzantine link. It needs receivers that all feed the
+   * same target, which copies of a file are not.
+   */
   ACK_QUORUM(null);
 
   static final String REJECTED =
@@ -95,7 +99,8 @@ public enum Tuning {
           !link.isSetInFile(role, CONSUMER_TIMEOUT)
               || millis(link, role, CONSUMER_TIMEOUT) <= TIMEOUT_MILLIS;
       case CONNECTION_TIMEOUT -> true;
-      case ACK_QUORUM -> role == PICSOU_SINK && link.to().replicas() > 1;
+      case ACK_QUORUM ->
+          role == SENDER && link.pair().kind() == PairKind.ETCD && link.to().replicas() > 1;
     };
   }
 
@@ -189,7 +194,7 @@ public enum Tuning {
   }
 
   private static ConnectorRole sinkOf(ConnectorRole source) {
-    return source == ETCD_SOURCE ? PICSOU_SINK : ETCD_SINK;
+    return source == READER ? SENDER : WRITER;
   }
 
   /** Whether it is a setting of Kafka's clients, for which validation is no proof. */

@@ -2,7 +2,7 @@ package io.picsou.standby.pair.check;
 
 import io.picsou.common.connect.PluginVersion;
 import io.picsou.standby.pair.model.ConnectCluster;
-import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.ConnectorType;
 import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.rest.ConnectClient;
 import io.picsou.standby.pair.rest.ConnectClient.Request;
@@ -116,11 +116,11 @@ final class WorkerCheck {
   private void checkPlugins(String worker, List<RestResponse.Plugin> plugins) {
     Set<String> versions = new TreeSet<>();
     Set<String> missing = new TreeSet<>();
-    for (ConnectorRole role : ConnectorRole.values()) {
-      var found = plugins.stream().filter(each -> each.type().equals(role.type())).toList();
+    for (ConnectorType type : ConnectorType.values()) {
+      var found = plugins.stream().filter(each -> each.type().equals(type.className())).toList();
       found.forEach(each -> versions.add(each.version()));
       if (found.isEmpty()) {
-        missing.add(role.isSource() ? "picsou-connect-source" : "picsou-connect-sink");
+        missing.add(type.role().isSource() ? "picsou-connect-source" : "picsou-connect-sink");
       }
     }
     if (!missing.isEmpty()) {

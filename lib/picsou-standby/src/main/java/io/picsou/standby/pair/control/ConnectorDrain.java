@@ -1,9 +1,9 @@
 package io.picsou.standby.pair.control;
 
-import static io.picsou.standby.pair.model.ConnectorRole.ETCD_SINK;
-import static io.picsou.standby.pair.model.ConnectorRole.ETCD_SOURCE;
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SINK;
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SOURCE;
+import static io.picsou.standby.pair.model.ConnectorRole.READER;
+import static io.picsou.standby.pair.model.ConnectorRole.RECEIVER;
+import static io.picsou.standby.pair.model.ConnectorRole.SENDER;
+import static io.picsou.standby.pair.model.ConnectorRole.WRITER;
 import static io.picsou.standby.pair.planner.Action.Operation.RESUME;
 
 import io.picsou.rsm.RsmException;
@@ -53,21 +53,20 @@ record ConnectorDrain(
     }
     Map<ConnectorRole, RegisteredConnector> atStandby = workers.observe(link, link.to());
     boolean isDeclared = link.pair().isDeclared();
-    boolean startsSink = !isDeclared && runningTasks(atStandby.get(ETCD_SINK)) == 0;
+    boolean startsSink = !isDeclared && runningTasks(atStandby.get(WRITER)) == 0;
     if (startsSink) {
       attempt(
           "Cannot start the sink",
-          () -> reconciler.require(Goal.Running.of(ETCD_SINK, sinkSettings())));
+          () -> reconciler.require(Goal.Running.of(WRITER, sinkSettings())));
     }
-    if (!found.containsKey(PICSOU_SINK)) {
+    if (!found.containsKey(SENDER)) {
       workers.say(
           "Any writes that are still in Kafka at %s are left behind, because no connector there can be asked to send them."
               .formatted(link.from().name()));
       return startsSink;
     }
     if (isDeclared) {
-      if (runningTasks(found.get(PICSOU_SINK)) == 0
-          || runningTasks(atStandby.get(PICSOU_SOURCE)) == 0) {
+      if (runningTasks(found.get(SENDER)) == 0 || runningTasks(atStandby.get(RECEIVER)) == 0) {
         workers.say(
             "warning: The topic at %s is not drained, because its senders or receivers do not run."
                 .formatted(link.from().name()));
@@ -77,11 +76,10 @@ record ConnectorDrain(
     attempt(
         "Cannot drain the topic at " + link.from().name(),
         () -> {
-          if (2 * runningTasks(atStandby.get(PICSOU_SOURCE))
-              <= found.get(PICSOU_SOURCE).maxTasks()) {
-            start(PICSOU_SOURCE);
+          if (2 * runningTasks(atStandby.get(RECEIVER)) <= found.get(RECEIVER).maxTasks()) {
+            start(RECEIVER);
           }
-          start(PICSOU_SINK);
+          start(SENDER);
         });
     return true;
   }
@@ -92,15 +90,15 @@ record ConnectorDrain(
    * write.
    */
   long findEndOfSourceTopic() throws InterruptedException {
-    if (!found.containsKey(ETCD_SOURCE) || LinkUpdate.hasUnfinishedHandover(link, found)) {
+    if (!found.containsKey(READER) || LinkUpdate.hasUnfinishedHandover(link, found)) {
       return 0;
     }
-    boolean stops = !link.pair().isDeclared() && runningTasks(found.get(ETCD_SOURCE)) > 0;
+    boolean stops = !link.pair().isDeclared() && runningTasks(found.get(READER)) > 0;
     try {
       if (stops) {
-        reconciler.require(new Goal.Stopped(List.of(ETCD_SOURCE)));
+        reconciler.require(new Goal.Stopped(List.of(READER)));
       }
-      return workers.lastSequence(link, ETCD_SOURCE);
+      return workers.lastSequence(link, READER);
     } catch (RsmException e) {
       workers.say(
           "warning: The drain of the topic at %s is unverified: %s"
@@ -108,7 +106,7 @@ record ConnectorDrain(
       return 0;
     } finally {
       if (stops) {
-        resume(ETCD_SOURCE);
+        resume(READER);
       }
     }
   }
@@ -131,7 +129,7 @@ record ConnectorDrain(
           reconciler.run(
               new Goal.Drained(
                   sinkSettings(),
-                  found.get(ETCD_SINK).runsAllTasks(),
+                  found.get(WRITER).runsAllTasks(),
                   lastAtSource,
                   /* isFinal= */ false,
                   standby.hasUnusedTopic(),
@@ -157,9 +155,9 @@ record ConnectorDrain(
 
   /** Of the pair file, the sink gets only the standby's members and login. */
   private Map<String, String> sinkSettings() throws InterruptedException {
-    RegisteredConnector sink = found.get(ETCD_SINK);
+    RegisteredConnector sink = found.get(WRITER);
     Map<String, String> wanted =
-        sink.settingsWith(link.settings(ETCD_SINK), PairSide::isEtcdConnection);
+        sink.settingsWith(link.settings(WRITER), PairSide::isEtcdConnection);
     if (link.pair().isDeclared() || wanted.equals(sink.settings())) {
       return sink.settings();
     }

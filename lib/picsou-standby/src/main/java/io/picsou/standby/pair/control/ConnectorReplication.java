@@ -212,7 +212,7 @@ final class ConnectorReplication implements Replication {
   public Link createConnectors() throws InterruptedException {
     // The limits of a topic are known only if a worker creates it with these settings.
     boolean knowsLimits = true;
-    for (ConnectorRole role : List.of(ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SOURCE)) {
+    for (ConnectorRole role : List.of(ConnectorRole.READER, ConnectorRole.RECEIVER)) {
       knowsLimits &=
           !wanted.hasNamedTopic(role)
               && workers
@@ -262,9 +262,11 @@ final class ConnectorReplication implements Replication {
 
   /** The result is empty if only the workers can resolve the settings of the log. */
   private Optional<ReverseLog> logOf(PairLink direction) throws InterruptedException {
-    ConnectorRole role = ConnectorRole.ETCD_SOURCE;
-    String onRestore = role.effectiveValue(direction.settings(role), EtcdConfig.ON_RESTORE);
-    String leases = role.effectiveValue(direction.settings(role), EtcdConfig.LEASES);
+    ConnectorRole role = ConnectorRole.READER;
+    String onRestore =
+        direction.type(role).effectiveValue(direction.settings(role), EtcdConfig.ON_RESTORE);
+    String leases =
+        direction.type(role).effectiveValue(direction.settings(role), EtcdConfig.LEASES);
     if (onRestore.contains("${") || leases.contains("${")) {
       return Optional.empty();
     }

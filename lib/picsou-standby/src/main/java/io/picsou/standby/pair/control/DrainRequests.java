@@ -79,7 +79,7 @@ public final class DrainRequests {
     if (!found.keySet().containsAll(link.rolesAt(link.to()))) {
       throw RsmException.fatal("Another command has removed the connectors. Repeat this command.");
     }
-    RegisteredConnector sink = found.get(ConnectorRole.ETCD_SINK);
+    RegisteredConnector sink = found.get(ConnectorRole.WRITER);
     String registered =
         sink.settings().getOrDefault(RecordSettings.LINK_ID, sink.setting("topics"));
     if (request == null || !registered.equals(topic)) {
@@ -91,7 +91,7 @@ public final class DrainRequests {
               standby.etcd(),
               standby.sinkKeys(),
               topic,
-              found.get(ConnectorRole.PICSOU_SOURCE).maxTasks());
+              found.get(ConnectorRole.RECEIVER).maxTasks());
     }
     return request;
   }

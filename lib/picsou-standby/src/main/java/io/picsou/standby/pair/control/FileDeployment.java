@@ -280,10 +280,10 @@ final class FileDeployment implements Deployment {
   }
 
   /** A platform may add settings of its own, which no pair file can have. */
-  private static Set<String> differingKeys(
+  private Set<String> differingKeys(
       ConnectorRole role, Map<String, String> settings, RegisteredConnector deployed) {
     Set<String> keys = new TreeSet<>(settings.keySet());
-    deployed.settings().keySet().stream().filter(role::accepts).forEach(keys::add);
+    deployed.settings().keySet().stream().filter(link.type(role)::accepts).forEach(keys::add);
     keys.removeIf(key -> Objects.equals(settings.get(key), deployed.settings().get(key)));
     return keys;
   }

@@ -100,7 +100,7 @@ final class LinkHealth {
       long sequence =
           SourceOffsets.sequenceOf(
               session.primary(link).probe(),
-              workers.offsets(link, ConnectorRole.ETCD_SOURCE),
+              workers.offsets(link, ConnectorRole.READER),
               link.baseRevision());
       result =
           reconciler.run(

@@ -140,7 +140,7 @@ final class LinkObserver {
     String id = atTarget == Presence.BOTH ? receiving.link() : "";
     boolean oneLink = atSource != Presence.BOTH || sending.link().equals(id);
     String base =
-        sending == null ? "" : sending.setting(ConnectorRole.ETCD_SOURCE, EtcdConfig.BASE_REVISION);
+        sending == null ? "" : sending.setting(ConnectorRole.READER, EtcdConfig.BASE_REVISION);
     long baseRevision = base.matches("[0-9]{1,18}") ? Long.parseLong(base) : 0;
     if (reader == Step.Side.SOURCE) {
       link = new PairLink(wanted.pair(), wanted.from(), wanted.to(), id, 0, baseRevision, false);
@@ -154,7 +154,7 @@ final class LinkObserver {
             atSource == Presence.BOTH ? Math.max(1, baseRevision) : 0,
             receiving != null
                 && receiving
-                    .setting(ConnectorRole.ETCD_SINK, EtcdConfig.FOREIGN_KEYS)
+                    .setting(ConnectorRole.WRITER, EtcdConfig.FOREIGN_KEYS)
                     .equals("replace"),
             Connectors.Backlog.UNKNOWN,
             problem(direction, atSource, sending, atTarget, receiving),
@@ -181,7 +181,7 @@ final class LinkObserver {
     Connectors drainable = observed.withBacklog(backlog(sending, drained, target));
     boolean hasDiverged = target.checkpoint() != null && target.checkpoint().hasDiverged();
     return hasDiverged
-            || !has(receiving, ConnectorRole.PICSOU_SOURCE)
+            || !has(receiving, ConnectorRole.RECEIVER)
             || hasNeverRun(receiving, target)
             || Planner.drains(source, target, drainable)
         ? drainable
@@ -255,8 +255,8 @@ final class LinkObserver {
     }
     for (String log :
         List.of(
-            receiving.setting(ConnectorRole.ETCD_SINK, "rsm.id"),
-            receiving.setting(ConnectorRole.PICSOU_SOURCE, "picsou.sending.cluster"))) {
+            receiving.setting(ConnectorRole.WRITER, "rsm.id"),
+            receiving.setting(ConnectorRole.RECEIVER, "picsou.sending.cluster"))) {
       if (!log.isEmpty() && !log.equals(wanted.log()) && isFenced(log)) {
         return true;
       }
@@ -270,16 +270,16 @@ final class LinkObserver {
     long revision = SourceFact.revisionOf(received, -base);
     String onRestore = "snapshot";
     boolean wentBack = false;
-    if (has(sending, ConnectorRole.ETCD_SOURCE)) {
+    if (has(sending, ConnectorRole.READER)) {
       long checkpoint = target.checkpoint() == null ? 0 : target.checkpoint().position();
       for (Map<String, Object> offset : knownLostOffsets()) {
         revision = Math.max(revision, SourceOffsets.revision(offset, link.baseRevision()));
         wentBack |= SourceOffsets.wentBack(offset, checkpoint, link.baseRevision());
       }
-      onRestore = sending.setting(ConnectorRole.ETCD_SOURCE, EtcdConfig.ON_RESTORE);
+      onRestore = sending.setting(ConnectorRole.READER, EtcdConfig.ON_RESTORE);
     } else if (base > 0) {
       // Every release that records its links asks the workers for this setting.
-      onRestore = link.settings(ConnectorRole.ETCD_SOURCE).get(EtcdConfig.ON_RESTORE);
+      onRestore = link.settings(ConnectorRole.READER).get(EtcdConfig.ON_RESTORE);
     }
     return new Connectors.Backlog(received, revision, !onRestore.equals("snapshot"), wentBack);
   }
@@ -290,7 +290,7 @@ final class LinkObserver {
    */
   private boolean hasNeverRun(PairConnectors receiving, ClusterState target)
       throws InterruptedException {
-    if (!receiving.found().get(ConnectorRole.PICSOU_SOURCE).tasks().isEmpty()) {
+    if (!receiving.found().get(ConnectorRole.RECEIVER).tasks().isEmpty()) {
       return false;
     }
     return target.hasUnfinishedRejoin()
@@ -302,7 +302,7 @@ final class LinkObserver {
   /** Returns the last entry in the target's topic, or 0 if it is unknown and not essential. */
   private long lastReceived() throws InterruptedException {
     try {
-      return workers.lastSequence(link, ConnectorRole.PICSOU_SOURCE);
+      return workers.lastSequence(link, ConnectorRole.RECEIVER);
     } catch (RsmException e) {
       String problem =
           "Cannot read the offsets at %s: %s".formatted(link.to().name(), e.getMessage());
@@ -323,8 +323,8 @@ final class LinkObserver {
    */
   private void readLostOffsets(PairConnectors sending) throws InterruptedException {
     try {
-      if (lostOffsets != null && has(sending, ConnectorRole.ETCD_SOURCE)) {
-        lostOffsets = workers.offsets(link, ConnectorRole.ETCD_SOURCE);
+      if (lostOffsets != null && has(sending, ConnectorRole.READER)) {
+        lostOffsets = workers.offsets(link, ConnectorRole.READER);
       }
     } catch (RsmException e) {
       workers.say(

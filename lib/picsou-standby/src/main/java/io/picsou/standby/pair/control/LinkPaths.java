@@ -2,7 +2,7 @@ package io.picsou.standby.pair.control;
 
 import io.picsou.common.connect.PathReport;
 import io.picsou.standby.pair.model.ConnectCluster;
-import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.ConnectorType;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import io.picsou.standby.pair.rest.RegisteredConnector.Task;
@@ -28,7 +28,7 @@ public record LinkPaths(Set<PathReport> reports) {
     Map<String, String> question =
         Map.of(
             "connector.class",
-            ConnectorRole.PICSOU_SOURCE.type(),
+            ConnectorType.PICSOU_SOURCE.className(),
             PathReport.SETTING,
             receivers.setting(PairLink.LINK));
     Set<Integer> silent = new HashSet<>();

@@ -1,8 +1,8 @@
 package io.picsou.standby.pair.control;
 
-import static io.picsou.standby.pair.model.ConnectorRole.ETCD_SINK;
-import static io.picsou.standby.pair.model.ConnectorRole.ETCD_SOURCE;
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SOURCE;
+import static io.picsou.standby.pair.model.ConnectorRole.READER;
+import static io.picsou.standby.pair.model.ConnectorRole.RECEIVER;
+import static io.picsou.standby.pair.model.ConnectorRole.WRITER;
 
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.etcd.replication.records.DrainReport;
@@ -77,11 +77,11 @@ record LinkRepair(
       Map<ConnectorRole, RegisteredConnector> found,
       long checkpoint)
       throws InterruptedException {
-    for (ConnectorRole source : List.of(ETCD_SOURCE, PICSOU_SOURCE)) {
+    for (ConnectorRole source : List.of(READER, RECEIVER)) {
       if (checkpoint > 0
           && found.get(source).tasks().isEmpty()
           && workers.lastSequence(link, source) == 0) {
-        return Optional.of(source == ETCD_SOURCE ? Damage.UNUSABLE_TOPICS : Damage.AT_STANDBY);
+        return Optional.of(source == READER ? Damage.UNUSABLE_TOPICS : Damage.AT_STANDBY);
       }
     }
     return Optional.empty();
@@ -114,16 +114,14 @@ record LinkRepair(
       announce(update);
     } else {
       // Nothing is stopped unless the primary's workers can reach their Kafka cluster.
-      workers.offsets(link, ETCD_SOURCE);
+      workers.offsets(link, READER);
       workers.say("Repairing the link from the checkpoint of %s.".formatted(link.to().name()));
       need =
           update.needsHandover() || damage == Damage.UNUSABLE_TOPICS ? Need.REPLACEMENT : Need.LOSS;
     }
     try {
       Drain drain = drain(found, need, DRAIN_TIMEOUT);
-      if (need != Need.LOSS
-          && !found.get(PICSOU_SOURCE).lacksPartition()
-          && isWorthWaiting(drain)) {
+      if (need != Need.LOSS && !found.get(RECEIVER).lacksPartition() && isWorthWaiting(drain)) {
         drain = drain(found, need, timeout);
       }
       reconciler.require(new Goal.Stopped(ConnectorRole.STOP_ORDER));
@@ -155,30 +153,30 @@ record LinkRepair(
       throws InterruptedException {
     PairLink link = update.link();
     if (LinkUpdate.hasUnfinishedHandover(link, found)) {
-      return new Drain(Backlog.NONE, workers.lastSequence(link, PICSOU_SOURCE), "");
+      return new Drain(Backlog.NONE, workers.lastSequence(link, RECEIVER), "");
     }
-    RegisteredConnector sink = found.get(ETCD_SINK);
+    RegisteredConnector sink = found.get(WRITER);
     Map<String, String> settings =
-        sink.settingsWith(update.settings(ETCD_SINK), key -> suitsOldTopic(key, sink));
+        sink.settingsWith(update.settings(WRITER), key -> suitsOldTopic(key, sink));
     // Only an intact link delivers the primary's topic. The receivers of another may lack their
     // offsets.
     boolean delivers = need == Need.CHANGE;
     Map<ConnectorRole, Map<String, String>> carriers =
         LinkUpdate.settingsOf(delivers ? found : Map.of());
-    if (carriers.remove(ETCD_SOURCE) != null) {
-      reconciler.require(new Goal.Stopped(List.of(ETCD_SOURCE)));
+    if (carriers.remove(READER) != null) {
+      reconciler.require(new Goal.Stopped(List.of(READER)));
     }
-    carriers.put(ETCD_SINK, settings);
+    carriers.put(WRITER, settings);
     reconciler.require(new Goal.Running(carriers, Goal.Move.IF_ALL_ARE_LOST));
-    long sent = delivers ? workers.lastSequence(link, ETCD_SOURCE) : 0;
+    long sent = delivers ? workers.lastSequence(link, READER) : 0;
     boolean isUnused =
-        delivers && (standby.hasUnusedTopic() || workers.lastSequence(link, PICSOU_SOURCE) == 0);
+        delivers && (standby.hasUnusedTopic() || workers.lastSequence(link, RECEIVER) == 0);
     Result result =
         reconciler.run(
             new Goal.Drained(
                 settings, sink.runsAllTasks(), sent, /* isFinal= */ true, isUnused, limit),
             standby);
-    long received = Math.max(reconciler.received(), workers.lastSequence(link, PICSOU_SOURCE));
+    long received = Math.max(reconciler.received(), workers.lastSequence(link, RECEIVER));
     Backlog backlog = backlog(result.verdict(), sent, received);
     for (RegisteredConnector each : found.values()) {
       if (each.lacksZstd() && !delivers && backlog != Backlog.BLOCKED) {
@@ -204,7 +202,7 @@ record LinkRepair(
     if (verdict != Verdict.FAILED) {
       return sent > checkpoint ? Backlog.UNDELIVERED : Backlog.NONE;
     }
-    RegisteredConnector sink = workers.find(update.link()).get(ETCD_SINK);
+    RegisteredConnector sink = workers.find(update.link()).get(WRITER);
     if (sink == null || !(sink.failures().isEmpty() || sink.lacksEntries() || sink.lacksZstd())) {
       return Backlog.BLOCKED;
     }
@@ -219,7 +217,7 @@ record LinkRepair(
 
   private void resumeAt(long checkpoint, Need need, Drain drain) throws InterruptedException {
     PairLink link = update.link();
-    List<Map<String, Object>> stored = workers.offsets(link, ETCD_SOURCE);
+    List<Map<String, Object>> stored = workers.offsets(link, READER);
     boolean isDrained = drain.backlog() == Backlog.NONE || drain.backlog() == Backlog.UNDELIVERED;
     // The source of an intact link checks the primary's history by its own offset.
     Optional<Map<String, Object>> intact =
@@ -298,14 +296,14 @@ record LinkRepair(
   private void handOver(LinkUpdate next, long checkpoint, Map<String, Object> offset)
       throws InterruptedException {
     standby.recordNewTopic();
-    configure(next, ETCD_SINK);
-    workers.moveReplicas(next.link(), PICSOU_SOURCE, SourceOffsets.ofReceiver(checkpoint));
-    configure(next, PICSOU_SOURCE);
-    workers.moveReplicas(next.link(), ETCD_SOURCE, offset);
-    configure(next, ETCD_SOURCE);
+    configure(next, WRITER);
+    workers.moveReplicas(next.link(), RECEIVER, SourceOffsets.ofReceiver(checkpoint));
+    configure(next, RECEIVER);
+    workers.moveReplicas(next.link(), READER, offset);
+    configure(next, READER);
     // A source that cannot replay the missing revisions asks for full speed itself.
     primary.requestSnapshot(/* isUrgent= */ false);
-    configure(next, ConnectorRole.PICSOU_SINK);
+    configure(next, ConnectorRole.SENDER);
   }
 
   private void configure(LinkUpdate next, ConnectorRole role) throws InterruptedException {
@@ -320,9 +318,9 @@ record LinkRepair(
   private boolean rewind(long checkpoint, Map<String, Object> offset, boolean includesEtcdSource)
       throws InterruptedException {
     try {
-      workers.moveReplicas(update.link(), PICSOU_SOURCE, SourceOffsets.ofReceiver(checkpoint));
+      workers.moveReplicas(update.link(), RECEIVER, SourceOffsets.ofReceiver(checkpoint));
       if (includesEtcdSource) {
-        workers.moveReplicas(update.link(), ETCD_SOURCE, offset);
+        workers.moveReplicas(update.link(), READER, offset);
       }
       return true;
     } catch (RsmException e) {
@@ -341,7 +339,7 @@ record LinkRepair(
    * compaction.
    */
   private Map<String, Object> sourceOffset(long checkpoint) throws InterruptedException {
-    List<Map<String, Object>> stored = workers.offsets(update.link(), ETCD_SOURCE);
+    List<Map<String, Object>> stored = workers.offsets(update.link(), READER);
     Map<String, Object> offset = SourceOffsets.ofEtcdSource(checkpoint, stored).orElse(Map.of());
     if (SourceOffsets.sequence(offset) == checkpoint
         || (!offset.isEmpty() && canReplayAfter(offset))) {

@@ -5,11 +5,15 @@ import io.picsou.common.connect.OffsetLinkSetting;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.replication.records.LinkId;
 import io.picsou.etcd.replication.records.Scope;
+import io.picsou.log.rotation.RotationSettings;
 import io.picsou.rsm.RsmException;
+import io.picsou.rsm.file.FileConfig;
 import io.picsou.standby.pair.check.LinkEndsCheck;
 import io.picsou.standby.pair.check.TopicCheck;
 import io.picsou.standby.pair.check.TopicReplication;
 import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.ConnectorType;
+import io.picsou.standby.pair.model.PairKind;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.model.Secrets;
@@ -179,9 +183,30 @@ final class LinkUpdate {
 
   /** A setting without a kind was added to the connector by hand, and is removed. */
   private SettingKind kindOf(Change change) {
-    return hasEffect(change.role(), change.key())
-        ? SettingKind.of(change.key()).orElse(SettingKind.IN_PLACE)
-        : SettingKind.IN_PLACE;
+    if (!hasEffect(change.role(), change.key())) {
+      return SettingKind.IN_PLACE;
+    }
+    SettingKind kind = SettingKind.of(change.key()).orElse(SettingKind.IN_PLACE);
+    return link.pair().kind() == PairKind.FILES ? kindForLogFiles(change, kind) : kind;
+  }
+
+  /** A link of log files has no handover, because a new topic would lack the earlier entries. */
+  private static SettingKind kindForLogFiles(Change change, SettingKind declared) {
+    boolean isInPlace =
+        switch (change.key()) {
+          // The topic of its source decides, so this only corrects a change by hand.
+          case "topics" -> true;
+          // A single file does not become a directory, nor the reverse.
+          case FileConfig.SEGMENT_BYTES -> isSet(change.before()) && isSet(change.after());
+          // The reader fails without it once its log has been rotated.
+          case RotationSettings.PATTERN -> isSet(change.after());
+          default -> declared == SettingKind.IN_PLACE;
+        };
+    return isInPlace ? SettingKind.IN_PLACE : SettingKind.REFUSED;
+  }
+
+  private static boolean isSet(String value) {
+    return value != null && !value.strip().matches("0*");
   }
 
   /** Stating a default has no effect, and neither has another order of the prefixes. */
@@ -191,7 +216,8 @@ final class LinkUpdate {
     if (key.equals(EtcdConfig.INCLUDE) || key.equals(EtcdConfig.EXCLUDE)) {
       return !scope(before).isSameAs(scope(after));
     }
-    return !role.effectiveValue(before, key).equals(role.effectiveValue(after, key));
+    ConnectorType type = link.type(role);
+    return !type.effectiveValue(before, key).equals(type.effectiveValue(after, key));
   }
 
   private static Scope scope(Map<String, String> settings) {
@@ -219,7 +245,7 @@ final class LinkUpdate {
     if (!problems.isEmpty()) {
       throw RsmException.fatal(String.join(" ", problems) + " Nothing was changed.");
     }
-    for (ConnectorRole role : List.of(ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SOURCE)) {
+    for (ConnectorRole role : List.of(ConnectorRole.READER, ConnectorRole.RECEIVER)) {
       if (link.hasNamedTopic(role) && (isResized(role) || hasEffect(role, role.topicKey()))) {
         TopicCheck.requireSuitable(link, role, wanted.get(role));
       }
@@ -242,6 +268,10 @@ final class LinkUpdate {
   }
 
   static String newCopy(PairLink link) {
+    if (link.pair().kind() == PairKind.FILES) {
+      return "begin a new link with: picsou connect start %s --replace"
+          .formatted(link.pair().argument());
+    }
     return "make a new copy with: picsou connect start %s %s %s --replace"
         .formatted(link.pair().argument(), link.from().name(), link.to().name());
   }
@@ -272,8 +302,8 @@ final class LinkUpdate {
   void warnOfReverseTopics() {
     PairLink reverse = link.reversed();
     Map<ConnectorRole, ConnectorRole> afterFailover = new EnumMap<>(ConnectorRole.class);
-    afterFailover.put(ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SOURCE);
-    afterFailover.put(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SOURCE);
+    afterFailover.put(ConnectorRole.READER, ConnectorRole.RECEIVER);
+    afterFailover.put(ConnectorRole.RECEIVER, ConnectorRole.READER);
     afterFailover.forEach((now, later) -> {
       PairSide side = link.sideOf(now);
       if (isResized(now) && reverse.hasNamedTopic(later)) {

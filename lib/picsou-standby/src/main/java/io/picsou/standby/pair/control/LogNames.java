@@ -111,7 +111,7 @@ public final class LogNames {
         String to = link.to().name();
         Optional<String> begun =
             names
-                .begunFor(link.name(ConnectorRole.ETCD_SOURCE), from.name(), to)
+                .begunFor(link.name(ConnectorRole.READER), from.name(), to)
                 .filter(log -> !inUse.contains(log));
         return needsName && begun.isEmpty()
             ? new Choice(link.withLog(from, names.firstFree(from.name(), to, inUse)), State.FREE)
@@ -199,7 +199,7 @@ public final class LogNames {
   private boolean isOwn(PairLink link) throws InterruptedException {
     return store(link, link.from())
         .isOnlyFor(
-            link.log(), link.name(ConnectorRole.ETCD_SOURCE), link.from().name(), link.to().name());
+            link.log(), link.name(ConnectorRole.READER), link.from().name(), link.to().name());
   }
 
   private LogNameStore.Applied applied(PairLink link, PairSide from, PairSide to)
@@ -227,7 +227,7 @@ public final class LogNames {
     PairConnectors receiving = session.find(link, link.to());
     return receiving == null || receiving.areForeign(Set.of())
         ? ""
-        : receiving.setting(ConnectorRole.ETCD_SINK, "rsm.id");
+        : receiving.setting(ConnectorRole.WRITER, "rsm.id");
   }
 
   private LogNameStore store(PairLink link, PairSide side) throws InterruptedException {

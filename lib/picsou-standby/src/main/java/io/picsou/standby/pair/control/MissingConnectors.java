@@ -81,10 +81,10 @@ record MissingConnectors(PairWorkers workers, PairLink link, List<ConnectorRole>
 
   /** A source that is registered again may have offsets that do not fit its topic. */
   Optional<LinkRepair.Damage> damage() {
-    if (roles.contains(ConnectorRole.ETCD_SOURCE)) {
+    if (roles.contains(ConnectorRole.READER)) {
       return Optional.of(LinkRepair.Damage.UNUSABLE_TOPICS);
     }
-    return roles.contains(ConnectorRole.PICSOU_SOURCE)
+    return roles.contains(ConnectorRole.RECEIVER)
         ? Optional.of(LinkRepair.Damage.AT_STANDBY)
         : Optional.empty();
   }

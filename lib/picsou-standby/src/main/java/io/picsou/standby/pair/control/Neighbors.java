@@ -43,7 +43,7 @@ final class Neighbors {
       }
     });
     String listen = link.settings(source).get(LISTEN);
-    if (source == ConnectorRole.PICSOU_SOURCE
+    if (source == ConnectorRole.RECEIVER
         && (side.replicas() > receivers(own) || !listen.equals(own.get(LISTEN)))) {
       checkPorts(side, listen, others);
     }

@@ -25,18 +25,12 @@ public record PairConnectors(
    */
   static final List<ConnectorRole> CREATION_ORDER =
       List.of(
-          ConnectorRole.ETCD_SINK,
-          ConnectorRole.ETCD_SOURCE,
-          ConnectorRole.PICSOU_SOURCE,
-          ConnectorRole.PICSOU_SINK);
+          ConnectorRole.WRITER, ConnectorRole.READER, ConnectorRole.RECEIVER, ConnectorRole.SENDER);
 
   /** For the same reason it is removed last. */
   private static final List<ConnectorRole> REMOVAL_ORDER =
       List.of(
-          ConnectorRole.PICSOU_SOURCE,
-          ConnectorRole.PICSOU_SINK,
-          ConnectorRole.ETCD_SINK,
-          ConnectorRole.ETCD_SOURCE);
+          ConnectorRole.RECEIVER, ConnectorRole.SENDER, ConnectorRole.WRITER, ConnectorRole.READER);
 
   static PairConnectors find(PairWorkers workers, PairLink direction, PairSide side)
       throws InterruptedException {
@@ -49,14 +43,13 @@ public record PairConnectors(
 
   /** The ID of the link that they belong to; empty if the link's connector is missing. */
   public String link() {
-    return setting(
-        isSourceSide() ? ConnectorRole.PICSOU_SINK : ConnectorRole.PICSOU_SOURCE, PairLink.LINK);
+    return setting(isSourceSide() ? ConnectorRole.SENDER : ConnectorRole.RECEIVER, PairLink.LINK);
   }
 
   /** The members that the side's etcd connector uses; empty if that connector is missing. */
   public String etcdEndpoints() {
     return setting(
-        isSourceSide() ? ConnectorRole.ETCD_SOURCE : ConnectorRole.ETCD_SINK, EtcdConfig.ENDPOINTS);
+        isSourceSide() ? ConnectorRole.READER : ConnectorRole.WRITER, EtcdConfig.ENDPOINTS);
   }
 
   /** A setting of a connector; empty if either is missing. */
@@ -76,7 +69,7 @@ public record PairConnectors(
     if (etcdEndpoints().isEmpty()) {
       return !found.values().stream().allMatch(this::isOwnLeftover);
     }
-    String receivers = setting(ConnectorRole.PICSOU_SINK, PairSide.RECEIVER_ADDRESSES);
+    String receivers = setting(ConnectorRole.SENDER, PairSide.RECEIVER_ADDRESSES);
     return !overlap(etcdEndpoints(), side.settings().get(EtcdConfig.ENDPOINTS))
         || (!receivers.isEmpty() && !overlap(receivers, direction.to().receiverAddresses()));
   }
@@ -120,8 +113,13 @@ public record PairConnectors(
   }
 
   /** Stops and deletes them. */
-  public void remove(Reconciler reconciler) throws InterruptedException {
+  void remove(Reconciler reconciler) throws InterruptedException {
     stop(reconciler);
+    delete(reconciler);
+  }
+
+  /** Deletes them once they are stopped. */
+  void delete(Reconciler reconciler) throws InterruptedException {
     reconciler.require(new Goal.Removed(foundIn(REMOVAL_ORDER)));
   }
 

@@ -79,7 +79,7 @@ record PairFiles(Pair pair, Consumer<String> out) {
   private void requireConnector(PairLink direction, ConnectorRole role) {
     read(direction, role)
         .forEach((file, settings) -> {
-          if (!role.type().equals(settings.get("connector.class"))) {
+          if (!direction.type(role).className().equals(settings.get("connector.class"))) {
             throw RsmException.fatal(
                 "%s is malformed, or describes another connector. Restore or delete that file, then repeat this command."
                     .formatted(file));

@@ -23,6 +23,7 @@ import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.EtcdConnection;
 import io.picsou.standby.pair.model.FirstContact;
 import io.picsou.standby.pair.model.Pair;
+import io.picsou.standby.pair.model.PairKind;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.model.ProgressOutput;
@@ -105,7 +106,9 @@ public final class PairSession implements Operator, AutoCloseable {
   public void contactAll() {
     FirstContact round = new FirstContact();
     pair.sides().forEach(side -> workers.at(side).contact(round));
-    contactEtcd();
+    if (pair.kind() == PairKind.ETCD) {
+      contactEtcd();
+    }
   }
 
   /**

@@ -141,13 +141,13 @@ public final class PairWorkers {
     return workers.get(side).connectors().values().stream()
         .filter(each -> each.setting("connector.class").contains("EtcdSink"))
         .filter(each -> PairConnectors.overlap(members, each.setting(EtcdConfig.ENDPOINTS)))
-        .filter(each -> !each.name().equals(link.name(ConnectorRole.ETCD_SINK)))
+        .filter(each -> !each.name().equals(link.name(ConnectorRole.WRITER)))
         .toList();
   }
 
   /** Fails if a link would take the topic or the ports of another one. */
   void refuseTakenResources(PairLink link) throws InterruptedException {
-    for (ConnectorRole source : List.of(ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SOURCE)) {
+    for (ConnectorRole source : List.of(ConnectorRole.READER, ConnectorRole.RECEIVER)) {
       Map<String, Map<String, String>> registered = new HashMap<>();
       workers
           .get(link.sideOf(source))
@@ -159,7 +159,7 @@ public final class PairWorkers {
 
   /** Whether the login may not register the connectors of a link. It changes nothing. */
   boolean forbidsRegistering(PairLink link) throws InterruptedException {
-    for (ConnectorRole role : List.of(ConnectorRole.ETCD_SOURCE, ConnectorRole.ETCD_SINK)) {
+    for (ConnectorRole role : List.of(ConnectorRole.READER, ConnectorRole.WRITER)) {
       ConnectCluster cluster = at(link.sideOf(role));
       String name = link.name(role);
       // Another command might register the real name meanwhile. It is tried only for gateways that
@@ -306,8 +306,13 @@ public final class PairWorkers {
   void create(PairLink link, ConnectorRole role) throws InterruptedException {
     register(link, role);
     if (role.isSource()) {
-      forChange(link, role).resetOffsets(link.name(role));
+      deleteOffsets(link, role);
     }
+  }
+
+  /** Deletes the offsets of a stopped connector. For a sink, that deletes its consumer group. */
+  void deleteOffsets(PairLink link, ConnectorRole role) throws InterruptedException {
+    forChange(link, role).resetOffsets(link.name(role));
   }
 
   /** Registers a connector in the state STOPPED. It keeps the offsets that exist under its name. */

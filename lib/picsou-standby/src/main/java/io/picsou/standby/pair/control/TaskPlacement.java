@@ -1,6 +1,7 @@
 package io.picsou.standby.pair.control;
 
 import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.PairKind;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
 import io.picsou.standby.pair.rest.RegisteredConnector;
@@ -30,16 +31,15 @@ public record TaskPlacement(
     }
     boolean isKnown =
         Stream.of(ConnectorRole.values()).noneMatch(role -> workers(role).isEmpty())
-            && running(ConnectorRole.PICSOU_SOURCE)
-                .allMatch(task -> paths.hasAllSenders(task.id()));
+            && running(ConnectorRole.RECEIVER).allMatch(task -> paths.hasAllSenders(task.id()));
     return isKnown ? true : null;
   }
 
   public List<Risk> risks() {
     List<Risk> risks = new ArrayList<>();
-    addRisks(ConnectorRole.ETCD_SOURCE, ConnectorRole.PICSOU_SINK, risks);
-    addRisks(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SINK, risks);
-    running(ConnectorRole.PICSOU_SOURCE)
+    addRisks(ConnectorRole.READER, ConnectorRole.SENDER, risks);
+    addRisks(ConnectorRole.RECEIVER, ConnectorRole.WRITER, risks);
+    running(ConnectorRole.RECEIVER)
         .filter(task -> !paths.missingSenders(task.id()).isEmpty())
         .map(this::missingPaths)
         .forEach(risks::add);
@@ -49,7 +49,7 @@ public record TaskPlacement(
   /** Returns why the survival is unknown, if that is because receivers have not reported. */
   public Optional<String> missingReports() {
     List<Integer> silent =
-        running(ConnectorRole.PICSOU_SOURCE)
+        running(ConnectorRole.RECEIVER)
             .map(Task::id)
             .filter(id -> paths.reports().stream().noneMatch(each -> each.receiver() == id))
             .toList();
@@ -120,8 +120,9 @@ public record TaskPlacement(
 
   private String remedy(PairSide side) {
     if (side.replicas() < 3) {
-      return "List three members in %s.etcd.endpoints, and run three workers"
-          .formatted(side.name());
+      return link.pair().kind() == PairKind.FILES
+          ? "Give %s three replicas, and run three workers".formatted(side.name())
+          : "List three members in %s.etcd.endpoints, and run three workers".formatted(side.name());
     }
     if (link.pair().isDeclared()) {
       return "With three workers up, spread the tasks: stop and resume the connectors by a deployment";
@@ -132,9 +133,10 @@ public record TaskPlacement(
 
   /** Returns how many replicas keep the link going: r + 1 senders, and a quorum of receivers. */
   private int needed(ConnectorRole source, int replicas) {
-    RegisteredConnector senders = connectors.get(ConnectorRole.PICSOU_SINK);
-    if (source == ConnectorRole.ETCD_SOURCE) {
-      return 1 + number(senders, "picsou.sending.r", 0);
+    RegisteredConnector senders = connectors.get(ConnectorRole.SENDER);
+    if (source == ConnectorRole.READER) {
+      int vote = link.pair().kind() == PairKind.FILES ? replicas / 2 : 0;
+      return 1 + number(senders, "picsou.sending.r", vote);
     }
     // Only the senders know the quorum. Without them, only a certain risk is reported.
     if (senders == null || senders.setting(PairLink.ACK_QUORUM).equalsIgnoreCase("one")) {
@@ -159,10 +161,10 @@ public record TaskPlacement(
    */
   private boolean isCutOff(ConnectorRole role, int replica) {
     return switch (role) {
-      case PICSOU_SOURCE -> paths.hasNoSender(replica);
-      case ETCD_SOURCE ->
+      case RECEIVER -> paths.hasNoSender(replica);
+      case READER ->
           !paths.reports().isEmpty()
-              && running(ConnectorRole.PICSOU_SOURCE)
+              && running(ConnectorRole.RECEIVER)
                   .allMatch(receiver -> paths.missingSenders(receiver.id()).contains(replica));
       default -> false;
     };

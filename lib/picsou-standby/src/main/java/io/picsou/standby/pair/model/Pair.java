@@ -2,6 +2,7 @@ package io.picsou.standby.pair.model;
 
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.rsm.file.FileConfig;
 import io.picsou.runner.ConnectorFile;
 import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.standby.failover.Operator;
@@ -10,11 +11,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Two etcd clusters, each with its Connect workers, as a properties file describes them:
+ * Two etcd clusters, or a {@linkplain LogAndCopy log and its copy}, each with its Connect workers,
+ * as a properties file describes them:
  *
  * <pre>
  *   a.etcd.endpoints=a0:2379,a1:2379,a2:2379
@@ -40,6 +44,18 @@ public record Pair(
 
   public Pair(String file, List<PairSide> sides, Map<String, String> common) {
     this(file, sides, common, Map.of());
+  }
+
+  public PairKind kind() {
+    boolean hasFiles =
+        Stream.of(LogAndCopy.LOG_PATH, LogAndCopy.COPY_PATH, FileConfig.PATH)
+            .anyMatch(key -> sides.stream().anyMatch(side -> side.settings().containsKey(key)));
+    return hasFiles ? PairKind.FILES : PairKind.ETCD;
+  }
+
+  /** Returns the log files of a pair that is not one of etcd clusters. */
+  public Optional<LogAndCopy> logFiles() {
+    return kind() == PairKind.FILES ? Optional.of(new LogAndCopy(this)) : Optional.empty();
   }
 
   /** Returns the {@code rsm.id} of the log that is read from a side. By default it is its name. */
@@ -117,8 +133,10 @@ public record Pair(
 
   private void check() {
     List<String> problems = new ArrayList<>();
+    logFiles().ifPresent(logs -> logs.problems().forEach(each -> problems.add(file + ": " + each)));
     for (PairSide side : sides) {
-      if (side.settings().getOrDefault(EtcdConfig.ENDPOINTS, "").isBlank()) {
+      if (kind() == PairKind.ETCD
+          && side.settings().getOrDefault(EtcdConfig.ENDPOINTS, "").isBlank()) {
         problems.add("%s: %s.%s is missing".formatted(file, side.name(), EtcdConfig.ENDPOINTS));
       }
       if (side.workers().isEmpty()) {
@@ -170,7 +188,7 @@ public record Pair(
   }
 
   private void addProblem(String prefix, String key, List<String> problems) {
-    String problem = ConnectorRole.problem(key, !prefix.isEmpty());
+    String problem = kind().problem(key, !prefix.isEmpty());
     if (problem != null) {
       problems.add("%s: %s%s: %s".formatted(file, prefix, key, problem));
     }

@@ -1,7 +1,10 @@
 package io.picsou.standby.pair.model;
 
+import io.picsou.common.GeneratedLinkId;
 import io.picsou.common.connect.MissingEntriesSetting;
+import io.picsou.common.connect.OffsetLinkSetting;
 import io.picsou.common.connect.RecordSettings;
+import io.picsou.common.metrics.PositionMetrics;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.replication.records.LinkId;
 import io.picsou.etcd.replication.records.Scope;
@@ -21,9 +24,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The four connectors that replicate one side's keys to the other. Each new copy gets a new ID. It
- * is the link's ID and part of the generated topic names, so that records of an earlier copy are
- * never read. Immutable.
+ * The four connectors that replicate one side's keys or log file to the other. Each new copy gets a
+ * new ID. It is the link's ID and part of the generated topic names, so that records of an earlier
+ * copy are never read. Immutable.
  *
  * @param id the ID of this copy, such as a-to-b-20260131-235959-3fa2c1
  * @param generation how often the link has moved to new topics. The log keeps its numbering
@@ -39,6 +42,10 @@ public record PairLink(
     long baseRevision,
     boolean replace) {
   public static final String LINK = "picsou.link.id";
+
+  /** Marks the connectors of a pair of log files, which has no other record of its link. */
+  public static final String OWNER = PositionMetrics.PAIR_LINK;
+
   public static final String ACK_QUORUM = "picsou.ack.quorum";
   public static final String LISTEN = "picsou.listen";
   public static final String COMPRESSION = "producer.override.compression.type";
@@ -130,12 +137,16 @@ public record PairLink(
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  /** Returns a link with a new, unique ID. */
+  /**
+   * Returns a link with a new, unique ID. That of log files does not have the form of a {@link
+   * GeneratedLinkId}, by which the plugins know that the senders need no vote.
+   */
   public static PairLink withNewId(Pair pair, PairSide from, PairSide to, boolean replace) {
+    String time = TIME.format(Instant.now());
     String id =
-        title(from, to)
-            + "-"
-            + TIME.format(Instant.now())
+        pair.logFiles()
+                .map(logs -> logs.name() + "-" + time.replace('-', 'T'))
+                .orElse(title(from, to) + "-" + time)
             + String.format(Locale.ROOT, "-%06x", RANDOM.nextInt(1 << 24));
     return new PairLink(pair, from, to, id, 0, 0, replace);
   }
@@ -153,6 +164,11 @@ public record PairLink(
   public PairLink startingAfter(long revision) {
     String named = new LinkId(id).startingAfter(revision).text();
     return new PairLink(pair, from, to, named, generation, revision, replace);
+  }
+
+  /** Returns a copy with the ID of an existing link. */
+  public PairLink withId(String other) {
+    return new PairLink(pair, from, to, other, generation, baseRevision, replace);
   }
 
   /** Returns a copy of another generation. */
@@ -185,7 +201,14 @@ public record PairLink(
 
   /** Returns a connector's name. It does not contain the ID, so it is the same for every copy. */
   public String name(ConnectorRole role) {
-    return title(from, to) + "-" + role;
+    return pair.logFiles()
+        .map(logs -> logs.name() + "-" + role)
+        .orElse(title(from, to) + "-" + type(role));
+  }
+
+  /** Returns the connector class that has a role in this link. */
+  public ConnectorType type(ConnectorRole role) {
+    return pair.kind().type(role);
   }
 
   /** Returns the name of the log, which is the setting {@code rsm.id}. */
@@ -213,7 +236,7 @@ public record PairLink(
     PairSide side = sideOf(role);
     Map<String, String> settings = new TreeMap<>(CONVERTERS);
     settings.putAll(role.isSource() ? SOURCE_DEFAULTS : SINK_DEFAULTS);
-    settings.put("connector.class", role.type());
+    settings.put("connector.class", type(role).className());
     settings.put("tasks.max", Integer.toString(side.replicas()));
     settings.put(role.topicKey(), topic(role));
     if (hasNamedTopic(role)) {
@@ -224,17 +247,27 @@ public record PairLink(
     } else if (new LinkId(id).isManaged()) {
       settings.put(MissingEntriesSetting.NAME, MissingEntriesSetting.WAIT);
     }
-    settings.putAll(role.usesEtcd() ? etcd(role) : link(role));
+    settings.putAll(
+        switch (type(role)) {
+          case PICSOU_SOURCE, PICSOU_SINK -> link(role);
+          case ETCD_SOURCE, ETCD_SINK -> etcd(role);
+          case FILE_SOURCE, FILE_SINK -> new LogAndCopy(pair).settings(side);
+        });
+    if (pair.kind() == PairKind.FILES) {
+      settings.putAll(forLogFiles(role));
+    }
     putAccepted(role, pair.common(), settings);
     putAccepted(role, side.settings(), settings);
     if ("classic".equalsIgnoreCase(settings.get(GROUP_PROTOCOL))) {
       CLASSIC_PROTOCOL_DEFAULTS.forEach(settings::putIfAbsent);
     }
     // An empty value in the pair file removes one of Connect's own settings.
-    settings.entrySet().removeIf(each -> each.getValue().isEmpty() && !role.defines(each.getKey()));
-    if (role == ConnectorRole.ETCD_SOURCE && settings.containsKey(REQUEST_SIZE)) {
+    settings
+        .entrySet()
+        .removeIf(each -> each.getValue().isEmpty() && !type(role).defines(each.getKey()));
+    if (type(role) == ConnectorType.ETCD_SOURCE && settings.containsKey(REQUEST_SIZE)) {
       // Only this source can replace a revision by a snapshot, so it needs the receivers' limits.
-      Map<String, String> receivers = settings(ConnectorRole.PICSOU_SOURCE);
+      Map<String, String> receivers = settings(ConnectorRole.RECEIVER);
       for (String key : RECORD_LIMITS) {
         if (limit(receivers, key) < Math.min(limit(settings, key), limit(settings, REQUEST_SIZE))) {
           settings.put(REQUEST_SIZE, receivers.get(key));
@@ -246,7 +279,7 @@ public record PairLink(
 
   /** Returns the size above which the etcd source replaces a revision by a snapshot. */
   public long largestRecord() {
-    Map<String, String> source = settings(ConnectorRole.ETCD_SOURCE);
+    Map<String, String> source = settings(ConnectorRole.READER);
     return RECORD_LIMITS.stream().mapToLong(key -> limit(source, key)).min().orElseThrow();
   }
 
@@ -269,22 +302,27 @@ public record PairLink(
 
   /** Whether the sink writes the old keys of a bumped standby again. */
   public boolean rewritesOldKeys() {
-    String value = settings(ConnectorRole.ETCD_SINK).getOrDefault(EtcdConfig.REWRITE_OLD_KEYS, "");
+    String value = settings(ConnectorRole.WRITER).getOrDefault(EtcdConfig.REWRITE_OLD_KEYS, "");
     return !value.strip().equalsIgnoreCase("false");
   }
 
   /** Whether the pair file has a setting for a connector. */
   public boolean isSetInFile(ConnectorRole role, String key) {
-    return role.accepts(key)
+    return type(role).accepts(key)
         && (sideOf(role).settings().containsKey(key) || pair.common().containsKey(key));
   }
 
-  private static void putAccepted(
-      ConnectorRole role, Map<String, String> given, Map<String, String> to) {
+  private void putAccepted(ConnectorRole role, Map<String, String> given, Map<String, String> to) {
     given.entrySet().stream()
         .filter(each ->
-            role.accepts(each.getKey()) && !each.getKey().equals(PairSide.RECEIVER_ADDRESSES))
+            type(role).accepts(each.getKey()) && !each.getKey().equals(PairSide.RECEIVER_ADDRESSES))
         .forEach(each -> to.put(each.getKey(), each.getValue()));
+  }
+
+  private Map<String, String> forLogFiles(ConnectorRole role) {
+    return role.isSource()
+        ? Map.of(OWNER, id, OffsetLinkSetting.NAME, id, RecordSettings.PACKED, "true")
+        : Map.of(OWNER, id);
   }
 
   private Map<String, String> etcd(ConnectorRole role) {

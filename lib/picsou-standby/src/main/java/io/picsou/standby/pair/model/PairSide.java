@@ -1,6 +1,8 @@
 package io.picsou.standby.pair.model;
 
+import io.picsou.common.HostPort;
 import io.picsou.common.HostPorts;
+import io.picsou.common.connect.RsmReplicas;
 import io.picsou.common.tls.PemFile;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.runner.InvalidConfigurationException;
@@ -19,7 +21,7 @@ import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 
 /**
- * One side of a pair: an etcd cluster and its Connect cluster. Immutable.
+ * One side of a pair: an etcd cluster or log files, and their Connect cluster. Immutable.
  *
  * @param name its name in the pair file
  * @param settings its settings without the name prefix, plus the connection settings that the file
@@ -51,7 +53,6 @@ public record PairSide(String name, Map<String, String> settings) {
       Set.copyOf(EtcdConfig.defineConnection(new ConfigDef()).names());
   private static final int FIRST_PORT = 7100;
   private static final int LAST_PORT = 7109;
-  private static final String PORTS = ":" + FIRST_PORT + "-" + LAST_PORT;
   private static final String USE_LOCAL_PROVIDER = "Use ${env:NAME} or ${file:PATH:KEY}";
 
   public PairSide {
@@ -71,6 +72,8 @@ public record PairSide(String name, Map<String, String> settings) {
   /** Whether a side inherits a setting that the file gives to both. */
   static boolean inherits(String key) {
     return isForCommand(key)
+        || key.equals(RsmReplicas.SETTING)
+        || key.equals(PairLink.LISTEN)
         || (ETCD_CONNECTION.contains(key) && !key.equals(EtcdConfig.ENDPOINTS));
   }
 
@@ -83,41 +86,81 @@ public record PairSide(String name, Map<String, String> settings) {
     return workers().stream().map(WorkerAddress::parse).toList();
   }
 
-  /** How many members its etcd cluster has. Each is a replica. */
+  /** Returns the number of its etcd members, or of the replicas of its log file. */
   public int replicas() {
-    return items(settings.get(EtcdConfig.ENDPOINTS)).size();
+    return settings.containsKey(EtcdConfig.ENDPOINTS)
+        ? items(settings.get(EtcdConfig.ENDPOINTS)).size()
+        : Integer.parseInt(settings.getOrDefault(RsmReplicas.SETTING, "1").strip());
   }
 
   /**
    * Returns the addresses at which senders find this side's receivers. They default to the hosts of
-   * its workers.
+   * its workers, with the ports on which the receivers listen.
    */
   public String receiverAddresses() {
     if (settings.containsKey(RECEIVER_ADDRESSES)) {
       return settings.get(RECEIVER_ADDRESSES);
     }
 
+    String ports = portsOf(parsed(PairLink.LISTEN));
     return addresses().stream()
-        .map(each -> each.base().getHost() + PORTS)
+        .map(each -> each.base().getHost() + ports)
         .distinct()
         .collect(Collectors.joining(","));
   }
 
   /**
    * Returns where the receivers listen unless the pair file says so: on all interfaces, or only on
-   * the loopback interface if nobody looks for them elsewhere.
+   * the loopback interface if nobody looks for them elsewhere. The ports are those of the
+   * receivers' addresses if these name the workers themselves, because another host may map them.
    */
   String defaultListenAddress() {
-    String all = receiverAddresses() + "," + settings.getOrDefault(LOCAL_RECEIVER_ADDRESSES, "");
+    List<HostPorts> all =
+        parse(receiverAddresses() + "," + settings.getOrDefault(LOCAL_RECEIVER_ADDRESSES, ""));
+    boolean isLoopback = !all.isEmpty() && all.stream().allMatch(HostPorts::isLoopback);
+    List<HostPorts> nearest =
+        parsed(
+            settings.containsKey(LOCAL_RECEIVER_ADDRESSES)
+                ? LOCAL_RECEIVER_ADDRESSES
+                : RECEIVER_ADDRESSES);
+    boolean areDirect = isLoopback || nearest.stream().allMatch(this::namesWorker);
+    String host = isLoopback ? all.get(0).host() : "0.0.0.0";
+    return new HostPort(host, FIRST_PORT)
+        .toString()
+        .replaceFirst(":\\d+$", portsOf(areDirect ? nearest : List.of()));
+  }
+
+  /** Whether an address has the host of one of the side's workers. */
+  public boolean namesWorker(HostPorts address) {
+    return addresses().stream().anyMatch(each -> address.host().equals(each.base().getHost()));
+  }
+
+  /** Returns the default ports, unless all addresses have the same other ones. */
+  private static String portsOf(List<HostPorts> addresses) {
+    List<HostPorts> ranges =
+        addresses.stream()
+            .map(each -> new HostPorts("", each.first(), each.last()))
+            .distinct()
+            .toList();
+    boolean isMoved =
+        ranges.size() == 1
+            && (ranges.get(0).first() < FIRST_PORT || ranges.get(0).last() > LAST_PORT);
+    return isMoved
+        ? ":%s-%s".formatted(ranges.get(0).first(), ranges.get(0).last())
+        : ":%s-%s".formatted(FIRST_PORT, LAST_PORT);
+  }
+
+  private List<HostPorts> parsed(String key) {
+    return parse(settings.getOrDefault(key, ""));
+  }
+
+  /** Returns none if one is malformed or refers to a config provider. The workers validate it. */
+  private static List<HostPorts> parse(String addresses) {
     try {
-      List<HostPorts> addresses = items(all).stream().map(HostPorts::parse).toList();
-      if (!addresses.isEmpty() && addresses.stream().allMatch(HostPorts::isLoopback)) {
-        return new HostPorts(addresses.get(0).host(), FIRST_PORT, LAST_PORT).toString();
-      }
+      return items(addresses).stream().map(HostPorts::parse).toList();
     } catch (IllegalArgumentException e) {
-      // An address is malformed or refers to a config provider. The workers validate it.
+      return List.of();
     }
-    return "0.0.0.0" + PORTS;
   }
 
   /** Returns a warning if senders would look for the receivers at the host of a REST gateway. */

@@ -5,7 +5,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.apache.kafka.connect.connector.Connector;
 
 /**
  * What it takes to change a connector's setting on a running link. The connectors' own settings
@@ -44,9 +43,10 @@ public enum SettingKind {
 
   /** Returns the kind of a setting; nothing for one that no pair file can contain. */
   public static Optional<SettingKind> of(String setting) {
-    for (ConnectorRole role : ConnectorRole.values()) {
-      if (role.defines(setting)) {
-        return declaredBy(role, setting);
+    for (ConnectorType type : ConnectorType.values()) {
+      Optional<SettingKind> declared = declaredBy(type, setting);
+      if (declared.isPresent()) {
+        return declared;
       }
     }
     return Arrays.stream(values())
@@ -54,15 +54,8 @@ public enum SettingKind {
         .max(Comparator.comparingInt(kind -> kind.longestMatch(setting)));
   }
 
-  static Optional<SettingKind> declaredBy(ConnectorRole role, String setting) {
-    try {
-      Connector connector =
-          Class.forName(role.type()).asSubclass(Connector.class).getConstructor().newInstance();
-      return Setting.changeOf(connector.config().configKeys().get(setting))
-          .map(change -> valueOf(change.name()));
-    } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException(role.type() + " cannot be loaded", e);
-    }
+  static Optional<SettingKind> declaredBy(ConnectorType type, String setting) {
+    return Setting.changeOf(type.key(setting)).map(change -> valueOf(change.name()));
   }
 
   List<String> entries() {

@@ -1,8 +1,8 @@
 package io.picsou.standby.pair.planner;
 
-import static io.picsou.standby.pair.model.ConnectorRole.ETCD_SINK;
-import static io.picsou.standby.pair.model.ConnectorRole.ETCD_SOURCE;
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SOURCE;
+import static io.picsou.standby.pair.model.ConnectorRole.READER;
+import static io.picsou.standby.pair.model.ConnectorRole.RECEIVER;
+import static io.picsou.standby.pair.model.ConnectorRole.WRITER;
 import static io.picsou.standby.pair.planner.Action.Operation.COMMIT_OFFSETS;
 import static io.picsou.standby.pair.planner.Action.Operation.READ_OFFSETS;
 import static io.picsou.standby.pair.planner.Action.Operation.REQUEST_REPORTS;
@@ -105,7 +105,7 @@ public final class ConnectorPlanner {
     if (!failures.isEmpty()) {
       return Optional.of(Result.failed(String.join(" ", failures)));
     }
-    return Stream.of(ETCD_SOURCE, PICSOU_SOURCE)
+    return Stream.of(READER, RECEIVER)
         .flatMap(source -> awaitFirstRecords(source, goal.after()).stream())
         .min(Comparator.comparing(Wait.class::isInstance))
         .or(() -> awaitAllTasks(goal));
@@ -157,13 +157,13 @@ public final class ConnectorPlanner {
     if (state.checkpoint() >= goal.sequence()) {
       return Optional.empty();
     }
-    boolean canReport = DrainPlanner.canReport(state.connectors().get(ETCD_SINK));
+    boolean canReport = DrainPlanner.canReport(state.connectors().get(WRITER));
     if (!canReport && state.received() >= goal.sequence()) {
       return Optional.empty();
     }
     Duration timeout = canReport ? goal.stallTimeout() : goal.timeout();
     if (journal.isIdleFor(timeout)
-        && (canReport ? journal.hasLasted(PROBATION) : journal.has(READ_OFFSETS, PICSOU_SOURCE))) {
+        && (canReport ? journal.hasLasted(PROBATION) : journal.has(READ_OFFSETS, RECEIVER))) {
       return Optional.of(
           Result.failed(
               ("The link has delivered no entry for %s s. See picsou status. If a worker has"
@@ -172,12 +172,12 @@ public final class ConnectorPlanner {
     }
     String subject = "the link to deliver an entry";
     if (!canReport) {
-      return Optional.of(new Lifecycle(PICSOU_SOURCE, state, journal).pollOffsets(subject));
+      return Optional.of(new Lifecycle(RECEIVER, state, journal).pollOffsets(subject));
     }
     // A sink defers entries without changes until it is asked for a report.
     boolean hasAsked =
-        journal.has(REQUEST_REPORTS, ETCD_SINK)
-            && !journal.after(REQUEST_REPORTS, ETCD_SINK).hasLasted(STATUS_DELAY);
-    return Optional.of(hasAsked ? new Wait(subject) : new Call(REQUEST_REPORTS, ETCD_SINK));
+        journal.has(REQUEST_REPORTS, WRITER)
+            && !journal.after(REQUEST_REPORTS, WRITER).hasLasted(STATUS_DELAY);
+    return Optional.of(hasAsked ? new Wait(subject) : new Call(REQUEST_REPORTS, WRITER));
   }
 }

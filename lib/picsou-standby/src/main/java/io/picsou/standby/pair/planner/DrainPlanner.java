@@ -1,7 +1,7 @@
 package io.picsou.standby.pair.planner;
 
-import static io.picsou.standby.pair.model.ConnectorRole.ETCD_SINK;
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SOURCE;
+import static io.picsou.standby.pair.model.ConnectorRole.RECEIVER;
+import static io.picsou.standby.pair.model.ConnectorRole.WRITER;
 import static io.picsou.standby.pair.planner.Action.Operation.CONFIGURE;
 import static io.picsou.standby.pair.planner.Action.Operation.READ_OFFSETS;
 import static io.picsou.standby.pair.planner.Action.Operation.REQUEST_REPORTS;
@@ -55,8 +55,8 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
 
   Optional<Action> plan() {
     return continueRepair()
-        .or(() -> require(ETCD_SINK))
-        .or(() -> require(PICSOU_SOURCE))
+        .or(() -> require(WRITER))
+        .or(() -> require(RECEIVER))
         .or(this::awaitLink)
         .or(this::closeTopic)
         .or(this::conclude)
@@ -73,7 +73,8 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
     boolean isNew =
         journal.has(RESTORE, role)
             && !journal.after(RESTORE, role).hasLasted(state.changeTimeout());
-    return Optional.of(isNew ? new Wait("the workers to list " + role) : Lifecycle.deleted(role));
+    return Optional.of(
+        isNew ? new Wait("the workers to list the " + role) : Lifecycle.deleted(role));
   }
 
   /** Whether waiting for the missing reports is pointless. */
@@ -91,29 +92,27 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
   }
 
   private Optional<Action> awaitLink() {
-    if (journal.has(STOP, PICSOU_SOURCE)
+    if (journal.has(STOP, RECEIVER)
         || state.received() >= goal.expected()
         || journal.isIdleFor(LINK_TIMEOUT)) {
       return Optional.empty();
     }
     // The checkpoint alone would not do, because a sink defers entries without changes.
     if (unfinished().isEmpty()) {
-      return Optional.of(new Call(REQUEST_REPORTS, ETCD_SINK));
+      return Optional.of(new Call(REQUEST_REPORTS, WRITER));
     }
     String subject = "the link to deliver the entries up to " + goal.expected();
-    return Optional.of(
-        isBlind() ? lifecycle(PICSOU_SOURCE).pollOffsets(subject) : new Wait(subject));
+    return Optional.of(isBlind() ? lifecycle(RECEIVER).pollOffsets(subject) : new Wait(subject));
   }
 
   private Optional<Action> closeTopic() {
     if (!goal.isFinal()) {
       return Optional.empty();
     }
-    return lifecycle(PICSOU_SOURCE)
+    return lifecycle(RECEIVER)
         .stop()
         .or(() ->
-            new Lifecycle(ETCD_SINK, state, journal.after(STOP, PICSOU_SOURCE))
-                .once(REQUEST_REPORTS));
+            new Lifecycle(WRITER, state, journal.after(STOP, RECEIVER)).once(REQUEST_REPORTS));
   }
 
   private Optional<Action> conclude() {
@@ -121,9 +120,9 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
       return Optional.empty();
     }
     List<Integer> empty = partitionsIn(State.EMPTY);
-    if (empty.size() == partitions() && !journal.has(READ_OFFSETS, PICSOU_SOURCE)) {
+    if (empty.size() == partitions() && !journal.has(READ_OFFSETS, RECEIVER)) {
       // Entries may have expired before the sink applied them.
-      return Optional.of(new Call(READ_OFFSETS, PICSOU_SOURCE));
+      return Optional.of(new Call(READ_OFFSETS, RECEIVER));
     }
     return Optional.of(
         empty.isEmpty()
@@ -136,7 +135,7 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
   /** The heartbeats of a primary that is alive would otherwise extend each wait indefinitely. */
   private Optional<Action> boundProgress() {
     return journal.hasLasted(recoveryTimeout().multipliedBy(2))
-        ? lifecycle(PICSOU_SOURCE).stop()
+        ? lifecycle(RECEIVER).stop()
         : Optional.empty();
   }
 
@@ -150,7 +149,7 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
         journal.isIdleFor(hasFailed() || hasHole() ? ConnectorPlanner.PROBATION : limit)
             || journal.hasLasted(limit.multipliedBy(2));
     return isOver
-        ? lifecycle(PICSOU_SOURCE).once(READ_OFFSETS).or(this::giveUp)
+        ? lifecycle(RECEIVER).once(READ_OFFSETS).or(this::giveUp)
         : Optional.of(waiting());
   }
 
@@ -181,15 +180,15 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
   private boolean offsetsAgree() {
     return state
             .offsets()
-            .get(PICSOU_SOURCE)
+            .get(RECEIVER)
             .equals(Collections.nCopies(partitions(), state.checkpoint()))
-        && state.connectors().get(PICSOU_SOURCE).isStopped()
+        && state.connectors().get(RECEIVER).isStopped()
         && goal.sinkWasRunning()
         && !state.hasLostWorker();
   }
 
   private Optional<Action> readOffsets() {
-    Lifecycle receivers = lifecycle(PICSOU_SOURCE);
+    Lifecycle receivers = lifecycle(RECEIVER);
     return receivers.stop().or(() -> receivers.after(STOP).once(READ_OFFSETS));
   }
 
@@ -198,24 +197,24 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
    * stopped.
    */
   private Optional<Action> continueRepair() {
-    return Stream.of(CONFIGURE, STOP, RESUME).anyMatch(each -> journal.has(each, ETCD_SINK))
+    return Stream.of(CONFIGURE, STOP, RESUME).anyMatch(each -> journal.has(each, WRITER))
         ? repair()
         : Optional.empty();
   }
 
   private Optional<Action> repair() {
-    return lifecycle(ETCD_SINK).run(goal.sinkSettings(), Goal.Move.ALWAYS);
+    return lifecycle(WRITER).run(goal.sinkSettings(), Goal.Move.ALWAYS);
   }
 
   private boolean isRepaired() {
-    return journal.has(RESUME, ETCD_SINK);
+    return journal.has(RESUME, WRITER);
   }
 
   /** A result that would refuse the promotion is worth the operator's whole timeout. */
   private Optional<Action> awaitRepairedSink() {
     Duration timeout = unapplied() > 0 || isSilent() ? timeout() : recoveryTimeout();
     return journal
-            .after(RESUME, ETCD_SINK)
+            .after(RESUME, WRITER)
             .isIdleFor(hasFailed() || hasHole() ? ConnectorPlanner.PROBATION : timeout)
         ? Optional.empty()
         : Optional.of(waiting());
@@ -319,11 +318,11 @@ record DrainPlanner(Goal.Drained goal, LinkState state, Journal journal) {
   }
 
   private int partitions() {
-    return state.connectors().get(PICSOU_SOURCE).maxTasks();
+    return state.connectors().get(RECEIVER).maxTasks();
   }
 
   private RegisteredConnector sink() {
-    return state.connectors().get(ETCD_SINK);
+    return state.connectors().get(WRITER);
   }
 
   private Lifecycle lifecycle(ConnectorRole role) {

@@ -72,7 +72,7 @@ public sealed interface Goal {
   record Delivered(long sequence, Duration timeout, Duration stallTimeout) implements Goal {
     @Override
     public List<ConnectorRole> roles() {
-      return List.of(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SINK);
+      return List.of(ConnectorRole.RECEIVER, ConnectorRole.WRITER);
     }
   }
 
@@ -97,7 +97,7 @@ public sealed interface Goal {
       implements Goal {
     @Override
     public List<ConnectorRole> roles() {
-      return List.of(ConnectorRole.PICSOU_SOURCE, ConnectorRole.ETCD_SINK);
+      return List.of(ConnectorRole.RECEIVER, ConnectorRole.WRITER);
     }
   }
 }

@@ -12,6 +12,7 @@ import static io.picsou.standby.pair.planner.Action.Operation.RESUME;
 import static io.picsou.standby.pair.planner.Action.Operation.STOP;
 
 import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.ConnectorType;
 import io.picsou.standby.pair.planner.Action.Call;
 import io.picsou.standby.pair.planner.Action.Operation;
 import io.picsou.standby.pair.planner.Action.Result;
@@ -75,8 +76,7 @@ record Lifecycle(ConnectorRole role, LinkState state, Journal journal) {
 
   static Result deleted(ConnectorRole role) {
     return Result.failed(
-        "The connector %s was deleted while this command ran. Repeat this command."
-            .formatted(role));
+        "The %s was deleted while this command ran. Repeat this command.".formatted(role));
   }
 
   private Optional<Action> configure(RegisteredConnector found, Map<String, String> settings) {
@@ -153,7 +153,7 @@ record Lifecycle(ConnectorRole role, LinkState state, Journal journal) {
     RegisteredConnector backup = state.backups().get(role);
     return backup != null
         && backup.tasks().isEmpty()
-        && backup.setting("connector.class").equals(role.type())
+        && ConnectorType.hasRole(backup.setting("connector.class"), role)
         && (connector() == null || connector().settings().equals(backup.settings()));
   }
 

@@ -33,7 +33,7 @@ public record LinkState(
   /** Returns the last entry that is known to have reached the standby's side. */
   public long received() {
     return Stream.concat(
-            offsets.getOrDefault(ConnectorRole.PICSOU_SOURCE, List.of()).stream(),
+            offsets.getOrDefault(ConnectorRole.RECEIVER, List.of()).stream(),
             reports.values().stream().map(DrainReport::last))
         .reduce(checkpoint, Math::max);
   }

@@ -23,7 +23,7 @@ class ConsumerCheckTest {
       })
   void namesTheSetting(String line, boolean hasKafka4, Finding.Level level, String words) {
     PairLink link = Links.with(line);
-    ConnectorRole role = ConnectorRole.ETCD_SINK;
+    ConnectorRole role = ConnectorRole.WRITER;
 
     List<Finding> findings = ConsumerCheck.findings(link, role, link.settings(role), hasKafka4);
 

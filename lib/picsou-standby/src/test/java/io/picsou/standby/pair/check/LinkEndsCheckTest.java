@@ -22,7 +22,7 @@ class LinkEndsCheckTest {
     "picsou.security.protocol=SSL, ERROR, openssl req",
     "a.picsou.send.window.bytes=40000000, WARNING, at least twice",
     "b.picsou.listen=0.0.0.0:7100, WARNING, each of its 3 receivers",
-    "b.picsou.listen=0.0.0.0:7200-7209, WARNING, other ports",
+    "b.picsou.listen=0.0.0.0:7200-7209 b.picsou.receiving.places=b:7100-7109, WARNING, other ports",
     "b.picsou.receiving.places=ingress:443, UNKNOWN, unless the ports are mapped"
   })
   void namesWhatDoesNotFit(String file, Finding.Level level, String text) {
@@ -65,7 +65,22 @@ class LinkEndsCheckTest {
     "b.picsou.receiving.places=${env:PLACES}, 0.0.0.0:7100-7109"
   })
   void onlyAPairOnOneMachineListensOnTheLoopbackInterface(String file, String listen) {
-    assertThat(Links.with(file).settings(ConnectorRole.PICSOU_SOURCE))
+    assertThat(Links.with(file).settings(ConnectorRole.RECEIVER))
         .containsEntry(PairLink.LISTEN, listen);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "b.picsou.receiving.places=b:7200-7202, 0.0.0.0:7200-7202, b:7200-7202",
+    "b.picsou.listen=0.0.0.0:7200-7202, 0.0.0.0:7200-7202, b:7200-7202",
+    "b.picsou.receiving.places=[::1]:7200-7202, [::1]:7200-7202, [::1]:7200-7202",
+    "b.picsou.receiving.places=b:7100-7102, 0.0.0.0:7100-7109, b:7100-7102",
+    "b.picsou.receiving.places=nat:7200-7202, 0.0.0.0:7100-7109, nat:7200-7202",
+    "b.picsou.receiving.places=b:7200-7202 b.picsou.receiving.local.places=b:7300-7302, 0.0.0.0:7300-7302, b:7200-7202"
+  })
+  void aNewPortOnTheWorkersIsOneChange(String file, String listen, String places) {
+    assertThat(Links.with(file).settings(ConnectorRole.RECEIVER))
+        .containsEntry(PairLink.LISTEN, listen)
+        .containsEntry("picsou.receiving.places", places);
   }
 }

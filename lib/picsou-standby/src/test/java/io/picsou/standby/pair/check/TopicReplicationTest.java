@@ -1,6 +1,6 @@
 package io.picsou.standby.pair.check;
 
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SOURCE;
+import static io.picsou.standby.pair.model.ConnectorRole.RECEIVER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
@@ -49,7 +49,7 @@ class TopicReplicationTest {
 
   private TopicReplication choose(String file) throws Exception {
     PairLink link = Links.with(file);
-    return TopicReplication.choose(link, PICSOU_SOURCE, link.settings(PICSOU_SOURCE), this::create);
+    return TopicReplication.choose(link, RECEIVER, link.settings(RECEIVER), this::create);
   }
 
   @ParameterizedTest
@@ -104,7 +104,7 @@ class TopicReplicationTest {
 
   private void assertIsRefused(String file) throws Exception {
     TopicReplication choice = choose(file);
-    assertThat(choice.settings()).isEqualTo(Links.with(file).settings(PICSOU_SOURCE));
+    assertThat(choice.settings()).isEqualTo(Links.with(file).settings(RECEIVER));
     assertThat(choice.findings().toString()).contains("Kafka refuses a new topic (forbidden)");
   }
 
@@ -120,7 +120,7 @@ class TopicReplicationTest {
                 + " b.command.kafka.bootstrap.servers=127.0.0.1:"
                 + LocalPorts.next());
     assertThat(
-            TopicReplication.of(link, PICSOU_SOURCE, link.settings(PICSOU_SOURCE), null)
+            TopicReplication.of(link, RECEIVER, link.settings(RECEIVER), null)
                 .settingsAfter(earlier))
         .containsAllEntriesOf(earlier);
   }
@@ -142,9 +142,8 @@ class TopicReplicationTest {
   void withoutKafkaItAddsNothingAndReportsWhatTheFileShows(String file, String text)
       throws InterruptedException {
     PairLink link = Links.with(file);
-    TopicReplication choice =
-        TopicReplication.of(link, PICSOU_SOURCE, link.settings(PICSOU_SOURCE), null);
-    assertThat(choice.settings()).isEqualTo(link.settings(PICSOU_SOURCE));
+    TopicReplication choice = TopicReplication.of(link, RECEIVER, link.settings(RECEIVER), null);
+    assertThat(choice.settings()).isEqualTo(link.settings(RECEIVER));
     assertThat(choice.findings()).last().asString().startsWith(text);
   }
 }

@@ -1,8 +1,8 @@
 package io.picsou.standby.pair.check;
 
-import static io.picsou.standby.pair.model.ConnectorRole.ETCD_SOURCE;
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SINK;
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SOURCE;
+import static io.picsou.standby.pair.model.ConnectorRole.READER;
+import static io.picsou.standby.pair.model.ConnectorRole.RECEIVER;
+import static io.picsou.standby.pair.model.ConnectorRole.SENDER;
 import static io.picsou.standby.pair.model.PairLink.COMPRESSION;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -71,9 +71,9 @@ class TuningTest {
     Object task = Map.of("state", trace.isEmpty() ? "RUNNING" : "FAILED", "trace", trace);
     registered =
         Map.of(
-            LINK.name(ETCD_SOURCE),
+            LINK.name(READER),
             Map.of("info", Map.of("config", settings), "status", Map.of("tasks", List.of(task))));
-    return workers.connectors().get(LINK.name(ETCD_SOURCE));
+    return workers.connectors().get(LINK.name(READER));
   }
 
   private Map<String, String> settings(PairLink link, ConnectorRole role)
@@ -90,31 +90,30 @@ class TuningTest {
       })
   void compressionThatTheBrokersRejectIsWithdrawnForGood(Errors error) throws InterruptedException {
     List<Finding> warnings = new ArrayList<>();
-    RegisteredConnector failed = register(settings(LINK, ETCD_SOURCE), error.message());
+    RegisteredConnector failed = register(settings(LINK, READER), error.message());
     Map<String, String> fallback =
-        Tuning.fallBack(LINK, ETCD_SOURCE, failed, warnings::add).orElseThrow();
+        Tuning.fallBack(LINK, READER, failed, warnings::add).orElseThrow();
 
     assertThat(fallback)
         .doesNotContainKey(COMPRESSION)
         .containsEntry("command.rejected.defaults", COMPRESSION);
-    assertThat(settings(LINK, ETCD_SOURCE)).as("after an interruption").isEqualTo(fallback);
-    assertThat(
-            Tuning.fallBack(LINK, ETCD_SOURCE, register(fallback, error.message()), warnings::add))
+    assertThat(settings(LINK, READER)).as("after an interruption").isEqualTo(fallback);
+    assertThat(Tuning.fallBack(LINK, READER, register(fallback, error.message()), warnings::add))
         .isEmpty();
     register(fallback, "");
-    assertThat(settings(LINK, ETCD_SOURCE)).isEqualTo(fallback);
+    assertThat(settings(LINK, READER)).isEqualTo(fallback);
 
     PairLink explicit = Links.with(COMPRESSION + "=zstd");
-    assertThat(settings(explicit, ETCD_SOURCE)).isEqualTo(failed.settings());
-    assertThat(Tuning.fallBack(explicit, ETCD_SOURCE, failed, warnings::add)).isEmpty();
+    assertThat(settings(explicit, READER)).isEqualTo(failed.settings());
+    assertThat(Tuning.fallBack(explicit, READER, failed, warnings::add)).isEmpty();
     assertThat(warnings).singleElement().asString().contains("zstd");
   }
 
   @Test
   void otherFailuresChangeNothing() throws InterruptedException {
     RegisteredConnector failed =
-        register(settings(LINK, ETCD_SOURCE), Errors.MESSAGE_TOO_LARGE.message());
-    assertThat(settings(LINK, ETCD_SOURCE)).isEqualTo(failed.settings());
+        register(settings(LINK, READER), Errors.MESSAGE_TOO_LARGE.message());
+    assertThat(settings(LINK, READER)).isEqualTo(failed.settings());
   }
 
   /** The client fails before it connects. */
@@ -129,9 +128,9 @@ class TuningTest {
             "default.api.timeout.ms",
             5_000);
     register(
-        settings(LINK, ETCD_SOURCE),
+        settings(LINK, READER),
         catchThrowable(() -> Admin.create(client).close()).getCause().getMessage());
-    assertThat(settings(LINK, ETCD_SOURCE))
+    assertThat(settings(LINK, READER))
         .containsKey(COMPRESSION)
         .doesNotContainKey("admin.override.request.timeout.ms");
   }
@@ -141,46 +140,42 @@ class TuningTest {
   void aFailoverKeepsTheTuningOfEachSide(boolean isTuned) throws InterruptedException {
     precedents.keep(
         LINK,
-        Map.of(
-            ETCD_SOURCE,
-            register(isTuned ? settings(LINK, ETCD_SOURCE) : LINK.settings(ETCD_SOURCE), "")));
-    assertThat(settings(LINK, ETCD_SOURCE).containsKey(COMPRESSION)).isEqualTo(isTuned);
+        Map.of(READER, register(isTuned ? settings(LINK, READER) : LINK.settings(READER), "")));
+    assertThat(settings(LINK, READER).containsKey(COMPRESSION)).isEqualTo(isTuned);
     registered = Map.of();
     Map<String, String> reverse =
-        settings(PairLink.withNewId(LINK.pair(), LINK.to(), LINK.from(), false), PICSOU_SOURCE);
+        settings(PairLink.withNewId(LINK.pair(), LINK.to(), LINK.from(), false), RECEIVER);
     assertThat(List.of(COMPRESSION, TIMEOUT)).allMatch(key -> reverse.containsKey(key) == isTuned);
   }
 
   @Test
   void withoutValidationOnlyWhatIsInUseIsSet() throws InterruptedException {
-    Map<String, String> tuned = settings(LINK, ETCD_SOURCE);
+    Map<String, String> tuned = settings(LINK, READER);
     validationStatus = 404;
-    assertThat(settings(LINK, ETCD_SOURCE)).isEqualTo(LINK.settings(ETCD_SOURCE));
+    assertThat(settings(LINK, READER)).isEqualTo(LINK.settings(READER));
     register(tuned, "");
-    assertThat(settings(LINK, ETCD_SOURCE)).isEqualTo(tuned);
+    assertThat(settings(LINK, READER)).isEqualTo(tuned);
   }
 
   @Test
   void withoutValidationTheQuorumOfOneStaysUnlessTheLinkBecomesByzantine()
       throws InterruptedException {
-    Map<String, String> tuned = settings(LINK, PICSOU_SINK);
-    registered = Map.of(LINK.name(PICSOU_SINK), Map.of("info", Map.of("config", tuned)));
+    Map<String, String> tuned = settings(LINK, SENDER);
+    registered = Map.of(LINK.name(SENDER), Map.of("info", Map.of("config", tuned)));
     validationStatus = 404;
-    assertThat(settings(LINK, PICSOU_SINK)).isEqualTo(tuned).containsKey(PairLink.ACK_QUORUM);
-    assertThat(settings(Links.with("picsou.sending.r=1"), PICSOU_SINK))
+    assertThat(settings(LINK, SENDER)).isEqualTo(tuned).containsKey(PairLink.ACK_QUORUM);
+    assertThat(settings(Links.with("picsou.sending.r=1"), SENDER))
         .doesNotContainKey(PairLink.ACK_QUORUM);
   }
 
   @Test
   void theConsumersTimeoutNeedsAShortWait() throws InterruptedException {
-    assertThat(settings(LINK, PICSOU_SINK))
-        .containsEntry(TIMEOUT, "10000")
-        .containsEntry(WAIT, "500");
-    assertThat(settings(Links.with(WAIT + "=100"), PICSOU_SINK)).containsKey(TIMEOUT);
-    assertThat(settings(Links.with(WAIT + "=15000"), PICSOU_SINK)).doesNotContainKey(TIMEOUT);
-    assertThat(settings(Links.with(WAIT + "="), PICSOU_SINK)).doesNotContainKey(TIMEOUT);
+    assertThat(settings(LINK, SENDER)).containsEntry(TIMEOUT, "10000").containsEntry(WAIT, "500");
+    assertThat(settings(Links.with(WAIT + "=100"), SENDER)).containsKey(TIMEOUT);
+    assertThat(settings(Links.with(WAIT + "=15000"), SENDER)).doesNotContainKey(TIMEOUT);
+    assertThat(settings(Links.with(WAIT + "="), SENDER)).doesNotContainKey(TIMEOUT);
     forbidden = WAIT;
-    assertThat(settings(LINK, PICSOU_SINK))
+    assertThat(settings(LINK, SENDER))
         .doesNotContainKeys(TIMEOUT, WAIT)
         .containsKey(PairLink.ACK_QUORUM);
   }
@@ -196,7 +191,7 @@ class TuningTest {
       boolean worksWithout, boolean worksWith, boolean getsIt) throws InterruptedException {
     PairLink link = Links.with(LOGIN + "=own consumer.override.group.id=sinks");
     readsOffsets = config -> config.has(LOGIN) ? worksWith : worksWithout;
-    assertThat(OffsetsLogin.switchIfNeeded(workers, link, ETCD_SOURCE, settings(link, ETCD_SOURCE)))
+    assertThat(OffsetsLogin.switchIfNeeded(workers, link, READER, settings(link, READER)))
         .isEqualTo(getsIt);
     assertThat(changed.has(LOGIN)).isEqualTo(getsIt);
     assertThat(changed.has("consumer.override.group.id")).isFalse();
@@ -205,7 +200,7 @@ class TuningTest {
   @Test
   void aSourceThatHasTheLoginFollowsTheFile() throws InterruptedException {
     register(Map.of(LOGIN, "old"), "");
-    assertThat(settings(Links.with(LOGIN + "=new"), ETCD_SOURCE)).containsEntry(LOGIN, "new");
+    assertThat(settings(Links.with(LOGIN + "=new"), READER)).containsEntry(LOGIN, "new");
   }
 
   @ParameterizedTest
@@ -220,7 +215,7 @@ class TuningTest {
       throws InterruptedException {
     validationStatus = status;
     PairLink link = Links.with("%s.override.%s.timeout.ms=%s".formatted(client, limit, millis));
-    assertThat(settings(link, ETCD_SOURCE).containsKey(client + ".override.request.timeout.ms"))
+    assertThat(settings(link, READER).containsKey(client + ".override.request.timeout.ms"))
         .isEqualTo(isSet);
   }
 
@@ -229,9 +224,7 @@ class TuningTest {
   void warnsOfAcknowledgmentsByOneBroker(String acks, boolean warns) throws InterruptedException {
     PairLink link = Links.with("producer.override.acks=" + acks);
     String findings =
-        AcceptedSettings.negotiate(workers, link, ETCD_SOURCE)
-            .findings(link, ETCD_SOURCE)
-            .toString();
+        AcceptedSettings.negotiate(workers, link, READER).findings(link, READER).toString();
     assertThat(findings.contains("can lose acknowledged entries")).isEqualTo(warns);
   }
 
@@ -239,9 +232,9 @@ class TuningTest {
   void aWorkerThatHasLostZstdIsRecognized() throws InterruptedException {
     RegisteredConnector failed =
         register(
-            settings(LINK, ETCD_SOURCE),
+            settings(LINK, READER),
             "java.lang.NoClassDefFoundError: Could not initialize class com.github.luben.zstd.ZstdOutputStreamNoFinalizer");
     assertThat(failed.lacksZstd()).isTrue();
-    assertThat(settings(LINK, ETCD_SOURCE)).doesNotContainKey(COMPRESSION);
+    assertThat(settings(LINK, READER)).doesNotContainKey(COMPRESSION);
   }
 }

@@ -10,6 +10,7 @@ import io.picsou.common.connect.PluginVersion;
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.ConnectorType;
 import io.picsou.standby.pair.model.Pair;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
@@ -70,9 +71,9 @@ class WorkerCheckTest {
             yield Map.of();
           }
           case "/connector-plugins" ->
-              Stream.of(ConnectorRole.values())
-                  .filter(role -> role.type().contains(installed))
-                  .map(role -> Map.of("class", role.type(), "version", pluginVersion))
+              Stream.of(ConnectorType.values())
+                  .filter(type -> type.className().contains(installed))
+                  .map(type -> Map.of("class", type.className(), "version", pluginVersion))
                   .toList();
           case "/old/connectors" -> Map.of();
           case "/old/connector-plugins/io.picsou.connect.sink.PicsouSinkConnector/config/validate" ->
@@ -152,16 +153,14 @@ class WorkerCheckTest {
   }
 
   private String compression(Map<String, String> file) throws InterruptedException {
-    AcceptedSettings result =
-        AcceptedSettings.negotiate(workers, link(file), ConnectorRole.ETCD_SOURCE);
+    AcceptedSettings result = AcceptedSettings.negotiate(workers, link(file), ConnectorRole.READER);
     assertThat(result.errors()).isEmpty();
     assertThat(result.settings()).doesNotContainKey(RecordSettings.CHECK_ZSTD);
     return result.settings().get(PairLink.COMPRESSION);
   }
 
   private String quorum(Map<String, String> file) throws InterruptedException {
-    AcceptedSettings result =
-        AcceptedSettings.negotiate(workers, link(file), ConnectorRole.PICSOU_SINK);
+    AcceptedSettings result = AcceptedSettings.negotiate(workers, link(file), ConnectorRole.SENDER);
     assertThat(result.errors()).isEmpty();
     return result.settings().get(PairLink.ACK_QUORUM);
   }
@@ -199,7 +198,7 @@ class WorkerCheckTest {
     assertThat(quorum(Map.of())).isNull();
 
     PairLink link = link(Map.of());
-    ConnectorRole role = ConnectorRole.PICSOU_SINK;
+    ConnectorRole role = ConnectorRole.SENDER;
     Precedents precedents = new Precedents();
     precedents.expect(
         List.of(RegisteredConnector.stopped(link.name(role), Map.of(PairLink.ACK_QUORUM, "one"))));
@@ -245,11 +244,10 @@ class WorkerCheckTest {
   void warnsOfForbiddenTimeouts() throws InterruptedException {
     refused = ".*request.timeout.ms";
     PairLink link = link(Map.of());
-    AcceptedSettings result = AcceptedSettings.negotiate(workers, link, ConnectorRole.ETCD_SOURCE);
+    AcceptedSettings result = AcceptedSettings.negotiate(workers, link, ConnectorRole.READER);
 
     assertThat(result.errors()).isEmpty();
-    assertThat(result.findings(link, ConnectorRole.ETCD_SOURCE).toString())
-        .contains("silent broker");
+    assertThat(result.findings(link, ConnectorRole.READER).toString()).contains("silent broker");
   }
 
   @Test
@@ -257,12 +255,12 @@ class WorkerCheckTest {
     refused = "producer.override.(linger.ms|batch.size)|exactly.once.support|etcd.password";
     PairLink link = link(Map.of("producer.override.linger.ms", "1", "etcd.password", "sesame"));
 
-    AcceptedSettings result = AcceptedSettings.negotiate(workers, link, ConnectorRole.ETCD_SOURCE);
+    AcceptedSettings result = AcceptedSettings.negotiate(workers, link, ConnectorRole.READER);
 
     assertThat(result.dropped()).containsExactly("producer.override.batch.size");
     assertThat(result.settings()).containsKey("producer.override.max.request.size");
     assertThat(result.errors()).containsOnlyKeys("etcd.password", "producer.override.linger.ms");
-    assertThat(result.findings(link, ConnectorRole.ETCD_SOURCE).toString())
+    assertThat(result.findings(link, ConnectorRole.READER).toString())
         .contains("producer.batch.size no larger")
         .doesNotContain("sesame");
   }
@@ -282,7 +280,7 @@ class WorkerCheckTest {
   void checksATopicsConfiguration(String key, String value, Finding.Level level) {
     PairLink link = link(Map.of());
     TopicCheck check =
-        new TopicCheck(link, ConnectorRole.ETCD_SOURCE, link.settings(ConnectorRole.ETCD_SOURCE));
+        new TopicCheck(link, ConnectorRole.READER, link.settings(ConnectorRole.READER));
 
     assertThat(check.checkConfig(Map.of(key, value)))
         .extracting(Finding::level)

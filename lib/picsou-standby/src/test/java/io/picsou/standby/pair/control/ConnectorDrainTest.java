@@ -1,7 +1,7 @@
 package io.picsou.standby.pair.control;
 
-import static io.picsou.standby.pair.model.ConnectorRole.ETCD_SINK;
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SOURCE;
+import static io.picsou.standby.pair.model.ConnectorRole.RECEIVER;
+import static io.picsou.standby.pair.model.ConnectorRole.WRITER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.common.collect.Sets;
@@ -65,9 +65,9 @@ class ConnectorDrainTest {
       case NO_METRICS -> model.hideMetrics();
       case STALLED_SINK -> List.of("b0:1", "b1:1", "b2:1").forEach(model::kill);
       case FAILED_SINK -> model.failSinkWith("rsm.id", "a");
-      case LOST_TASKS -> model.loseTasks(ETCD_SINK);
-      case PHANTOM_TASKS -> model.returnWithoutTasks(ETCD_SINK);
-      case LOST_INSTANCE -> model.loseInstance(ETCD_SINK);
+      case LOST_TASKS -> model.loseTasks(WRITER);
+      case PHANTOM_TASKS -> model.returnWithoutTasks(WRITER);
+      case LOST_INSTANCE -> model.loseInstance(WRITER);
       case OFFLINE_PARTITION -> model.takeOffline(1, FOREVER);
       case SLOW_PARTITION -> model.takeOffline(2, Duration.ofSeconds(25));
     }
@@ -92,7 +92,7 @@ class ConnectorDrainTest {
 
   @Test
   void aSinkThatWorksIsDrainedWithoutConnectsLeader() throws InterruptedException {
-    model.loseTasks(PICSOU_SOURCE);
+    model.loseTasks(RECEIVER);
     model.takeOffline(1, Duration.ofSeconds(22));
 
     assertThat(drain()).isEqualTo(Action.REACHED);
@@ -159,7 +159,7 @@ class ConnectorDrainTest {
   void offsetsRevealAStalledSinkWithoutReports() throws InterruptedException {
     inject(Fault.NO_REPORTS);
     inject(Fault.STALLED_SINK);
-    model.delayCommits(PICSOU_SOURCE);
+    model.delayCommits(RECEIVER);
     model.setCut(false);
 
     assertThat(drain().reason()).contains("The standby has received 10 entries");
@@ -211,13 +211,13 @@ class ConnectorDrainTest {
   void equalOffsetsDoNotEndTheWaitForAnOldSinkThatWasJustStarted(String exactlyOnce)
       throws InterruptedException {
     model = new LinkModel(FILE);
-    model.settings(PICSOU_SOURCE).put("exactly.once.support", exactlyOnce);
+    model.settings(RECEIVER).put("exactly.once.support", exactlyOnce);
     model.write();
     model.settle();
-    model.delayCommits(PICSOU_SOURCE);
+    model.delayCommits(RECEIVER);
     model.write();
     model.setCut(true);
-    model.crash(PICSOU_SOURCE);
+    model.crash(RECEIVER);
     inject(Fault.NO_REPORTS);
     inject(Fault.LOST_TASKS);
     IntStream.range(0, 3)

@@ -138,7 +138,7 @@ class HandoverTest {
 
     assertThat(model.changes()).isEqualTo(changes);
     assertThat(primary.snapshots).isOne();
-    assertThat(model.settings(ConnectorRole.PICSOU_SINK))
+    assertThat(model.settings(ConnectorRole.SENDER))
         .containsEntry("picsou.sending.epoch", "1")
         .containsEntry("topics", "a-to-b-1-1-sent");
   }
@@ -179,9 +179,9 @@ class HandoverTest {
   @Test
   void aChangedConnectorGetsAWorkerThatReconfiguresItsTasks() throws InterruptedException {
     begin(file("0", "0", false));
-    model.loseInstance(ConnectorRole.ETCD_SINK);
+    model.loseInstance(ConnectorRole.WRITER);
     start(file("0", "1", false), NEVER, null);
-    assertThat(model.isOrphaned(ConnectorRole.ETCD_SINK)).isFalse();
+    assertThat(model.isOrphaned(ConnectorRole.WRITER)).isFalse();
     assertReplicates(file("0", "1", false));
   }
 
@@ -219,12 +219,12 @@ class HandoverTest {
     Map<String, String> file = file("0", "0", false);
     begin(file);
     continueWith(Sequel.STOP, file);
-    model.loseInstance(ConnectorRole.ETCD_SINK);
+    model.loseInstance(ConnectorRole.WRITER);
     PairLink link = LinkModel.link(file);
-    model.workers(link).change(link, new Call(Operation.RESUME, ConnectorRole.ETCD_SINK));
+    model.workers(link).change(link, new Call(Operation.RESUME, ConnectorRole.WRITER));
 
     continueWith(Sequel.STOP, file);
-    assertThat(model.wouldStart(ConnectorRole.ETCD_SINK)).isFalse();
+    assertThat(model.wouldStart(ConnectorRole.WRITER)).isFalse();
   }
 
   @ParameterizedTest
@@ -233,12 +233,12 @@ class HandoverTest {
       throws InterruptedException {
     Map<String, String> file = file("0", members, false);
     begin(file);
-    model.delayCommits(ConnectorRole.PICSOU_SOURCE);
+    model.delayCommits(ConnectorRole.RECEIVER);
     model.settle();
     model.write();
     model.setCut(true);
-    model.crash(ConnectorRole.PICSOU_SOURCE);
-    model.returnWithoutTasks(ConnectorRole.ETCD_SINK);
+    model.crash(ConnectorRole.RECEIVER);
+    model.returnWithoutTasks(ConnectorRole.WRITER);
 
     continueWith(Sequel.DRAIN_WITHOUT_PRIMARY, file);
   }
@@ -248,12 +248,12 @@ class HandoverTest {
     Map<String, String> file = file("0", "0", false);
     begin(file);
     model.settle();
-    model.delayCommits(ConnectorRole.PICSOU_SOURCE);
+    model.delayCommits(ConnectorRole.RECEIVER);
     model.write();
-    model.crash(ConnectorRole.PICSOU_SOURCE);
-    model.loseInstance(ConnectorRole.PICSOU_SOURCE);
-    model.returnWithoutTasks(ConnectorRole.PICSOU_SOURCE);
-    model.returnWithoutTasks(ConnectorRole.ETCD_SINK);
+    model.crash(ConnectorRole.RECEIVER);
+    model.loseInstance(ConnectorRole.RECEIVER);
+    model.returnWithoutTasks(ConnectorRole.RECEIVER);
+    model.returnWithoutTasks(ConnectorRole.WRITER);
 
     continueWith(Sequel.DRAIN_WITHOUT_PRIMARY, file);
   }
@@ -262,7 +262,7 @@ class HandoverTest {
   void aDrainOfAHealthyLinkWaitsForNoTimer() throws InterruptedException {
     Map<String, String> file = file("012", "012", false);
     begin(file);
-    model.delayCommits(ConnectorRole.PICSOU_SOURCE);
+    model.delayCommits(ConnectorRole.RECEIVER);
 
     continueWith(Sequel.DRAIN, file);
     assertThat(model.now()).isLessThan(Duration.ofSeconds(5));
@@ -276,7 +276,7 @@ class HandoverTest {
     begin(file);
     model.settle();
     model.setCut(true);
-    model.delayCommits(ConnectorRole.ETCD_SOURCE);
+    model.delayCommits(ConnectorRole.READER);
     model.write();
 
     continueWith(Sequel.DRAIN, file);
@@ -288,7 +288,7 @@ class HandoverTest {
   void theBeginningOfADrainDoesNotInterruptARunningLink() throws InterruptedException {
     Map<String, String> file = file("0", "0", false);
     begin(file);
-    model.delayCommits(ConnectorRole.ETCD_SOURCE);
+    model.delayCommits(ConnectorRole.READER);
     PairLink link = LinkModel.link(file);
 
     drain(link, model.workers(link).find(link)).begin();
@@ -299,8 +299,8 @@ class HandoverTest {
   void aNewLinkDoesNotWaitForTheFlushOfItsOffsets() throws InterruptedException {
     Map<String, String> file = file("012", "012", false);
     model = new LinkModel(file);
-    model.delayCommits(ConnectorRole.ETCD_SOURCE);
-    model.delayCommits(ConnectorRole.PICSOU_SOURCE);
+    model.delayCommits(ConnectorRole.READER);
+    model.delayCommits(ConnectorRole.RECEIVER);
     model.write();
     PairLink link = LinkModel.link(file);
 
@@ -312,10 +312,10 @@ class HandoverTest {
   @Test
   void aRunningLinkGetsAQuorumOfOneWithoutNewTopics() throws InterruptedException {
     begin(file("0", "012", false));
-    model.settings(ConnectorRole.PICSOU_SINK).remove(PairLink.ACK_QUORUM);
+    model.settings(ConnectorRole.SENDER).remove(PairLink.ACK_QUORUM);
     start(file("0", "012", false), NEVER, null);
     assertThat(model.changes()).isOne();
-    assertThat(model.settings(ConnectorRole.PICSOU_SINK)).containsEntry(PairLink.ACK_QUORUM, "one");
+    assertThat(model.settings(ConnectorRole.SENDER)).containsEntry(PairLink.ACK_QUORUM, "one");
   }
 
   @Test
@@ -417,8 +417,8 @@ class HandoverTest {
     AtomicInteger left = new AtomicInteger();
     for (int requests = 1; left.get() <= 0; requests++) {
       begin(file("0", "0", false));
-      model.loseInstance(ConnectorRole.ETCD_SINK);
-      model.loseTasks(ConnectorRole.ETCD_SINK);
+      model.loseInstance(ConnectorRole.WRITER);
+      model.loseTasks(ConnectorRole.WRITER);
       left.set(requests);
       model.afterChange(() -> {
         if (left.decrementAndGet() == 0) {

@@ -1,9 +1,9 @@
 package io.picsou.standby.pair.control;
 
-import static io.picsou.standby.pair.model.ConnectorRole.ETCD_SINK;
-import static io.picsou.standby.pair.model.ConnectorRole.ETCD_SOURCE;
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SINK;
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SOURCE;
+import static io.picsou.standby.pair.model.ConnectorRole.READER;
+import static io.picsou.standby.pair.model.ConnectorRole.RECEIVER;
+import static io.picsou.standby.pair.model.ConnectorRole.SENDER;
+import static io.picsou.standby.pair.model.ConnectorRole.WRITER;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.core.type.TypeReference;
@@ -160,7 +160,7 @@ final class LinkModel implements StandbyAccess {
   }
 
   void expireReceived() {
-    topics.get(topic(ETCD_SINK)).forEach(Set::clear);
+    topics.get(topic(WRITER)).forEach(Set::clear);
   }
 
   /** All partitions of a source's topic lose the entries after one. */
@@ -200,7 +200,7 @@ final class LinkModel implements StandbyAccess {
 
   void turnReportsOff() {
     canReport = false;
-    settings(ETCD_SINK).put(DrainResponder.SETTING, "false");
+    settings(WRITER).put(DrainResponder.SETTING, "false");
   }
 
   void hideMetrics() {
@@ -253,8 +253,8 @@ final class LinkModel implements StandbyAccess {
     deliver(head);
     apply(checkpoint + 4);
     // Without a topic, no task has a partition to report on.
-    boolean answers = canReport && sinkWorks() && topics.containsKey(topic(ETCD_SINK));
-    for (int index = 0; answers && index < tasks(ETCD_SINK); index++) {
+    boolean answers = canReport && sinkWorks() && topics.containsKey(topic(WRITER));
+    for (int index = 0; answers && index < tasks(WRITER); index++) {
       if (reports.getOrDefault(index, DrainReport.READING).state() != DrainReport.State.END) {
         reports.put(index, report(index));
       }
@@ -275,8 +275,8 @@ final class LinkModel implements StandbyAccess {
   }
 
   private NavigableSet<Long> receivedIn(int index) {
-    return topics.containsKey(topic(ETCD_SINK))
-        ? topics.get(topic(ETCD_SINK)).get(index)
+    return topics.containsKey(topic(WRITER))
+        ? topics.get(topic(WRITER)).get(index)
         : new TreeSet<>();
   }
 
@@ -285,15 +285,15 @@ final class LinkModel implements StandbyAccess {
   }
 
   private boolean sinkWorks() {
-    return running.contains(ETCD_SINK)
-        && !failsSink.test(settings.get(ETCD_SINK))
-        && !deadMembers.containsAll(endpoints(ETCD_SINK));
+    return running.contains(WRITER)
+        && !failsSink.test(settings.get(WRITER))
+        && !deadMembers.containsAll(endpoints(WRITER));
   }
 
   private void apply(long limit) {
     while (sinkWorks()
         && checkpoint < limit
-        && IntStream.range(0, tasks(ETCD_SINK))
+        && IntStream.range(0, tasks(WRITER))
             .anyMatch(index -> isOnline(index) && receivedIn(index).contains(checkpoint + 1))) {
       checkpoint++;
     }
@@ -328,10 +328,10 @@ final class LinkModel implements StandbyAccess {
 
   /** One receiver writes and acknowledges all entries, and dies before it commits its offset. */
   void receiveWithoutCommit(int replica) {
-    while (offset(PICSOU_SOURCE, replica) < head) {
-      received = append(PICSOU_SOURCE, replica);
+    while (offset(RECEIVER, replica) < head) {
+      received = append(RECEIVER, replica);
     }
-    offsets.get(PICSOU_SOURCE).remove(partition(replica));
+    offsets.get(RECEIVER).remove(partition(replica));
   }
 
   /** The source commits no further offset while it runs. */
@@ -401,9 +401,9 @@ final class LinkModel implements StandbyAccess {
   private synchronized RestResponse answer(PairLink link, Request request)
       throws InterruptedException {
     if (blocksStops && request.path().endsWith("/stop")) {
-      unassigned.remove(ETCD_SINK);
-      phantoms.remove(ETCD_SINK);
-      running.add(ETCD_SINK);
+      unassigned.remove(WRITER);
+      phantoms.remove(WRITER);
+      running.add(WRITER);
       IntStream.range(0, 60).forEach(second -> time.sleep(Duration.ofSeconds(1)));
       while (blocksStops) {
         wait();
@@ -464,7 +464,7 @@ final class LinkModel implements StandbyAccess {
     settings.forEach((role, config) -> {
       boolean runs = running.contains(role) || phantoms.contains(role);
       Map<String, String> state = Map.of("state", runs ? "RUNNING" : "STOPPED");
-      boolean hasFailed = role == ETCD_SINK && failsSink.test(config);
+      boolean hasFailed = role == WRITER && failsSink.test(config);
       Object task = hasFailed ? Map.of("state", "FAILED") : state;
       List<?> tasks =
           Collections.nCopies(runs ? Integer.parseInt(config.get("tasks.max")) : 0, task);
@@ -547,10 +547,10 @@ final class LinkModel implements StandbyAccess {
   }
 
   private void read() {
-    for (int replica = 0; replica < tasks(ETCD_SOURCE); replica++) {
-      if (!deadMembers.contains(endpoints(ETCD_SOURCE).get(replica))) {
-        while (offset(ETCD_SOURCE, replica) < head) {
-          append(ETCD_SOURCE, replica);
+    for (int replica = 0; replica < tasks(READER); replica++) {
+      if (!deadMembers.contains(endpoints(READER).get(replica))) {
+        while (offset(READER, replica) < head) {
+          append(READER, replica);
         }
       }
     }
@@ -559,18 +559,15 @@ final class LinkModel implements StandbyAccess {
   private void deliver(long limit) {
     boolean connects =
         !isCut
-            && running.contains(PICSOU_SINK)
-            && settings.get(PICSOU_SINK).keySet().stream()
+            && running.contains(SENDER)
+            && settings.get(SENDER).keySet().stream()
                 .filter(key -> key.matches("picsou.*(replicas|epoch)"))
-                .allMatch(key ->
-                    settings
-                        .get(PICSOU_SINK)
-                        .get(key)
-                        .equals(settings.get(PICSOU_SOURCE).get(key)));
-    for (int replica = 0; connects && replica < tasks(PICSOU_SOURCE); replica++) {
-      while (offset(PICSOU_SOURCE, replica) < limit
-          && 2 * copies(PICSOU_SINK, offset(PICSOU_SOURCE, replica) + 1) > tasks(PICSOU_SINK)) {
-        received = Math.max(received, append(PICSOU_SOURCE, replica));
+                .allMatch(
+                    key -> settings.get(SENDER).get(key).equals(settings.get(RECEIVER).get(key)));
+    for (int replica = 0; connects && replica < tasks(RECEIVER); replica++) {
+      while (offset(RECEIVER, replica) < limit
+          && 2 * copies(SENDER, offset(RECEIVER, replica) + 1) > tasks(SENDER)) {
+        received = Math.max(received, append(RECEIVER, replica));
       }
     }
   }

@@ -1,9 +1,9 @@
 package io.picsou.standby.pair.control;
 
-import static io.picsou.standby.pair.model.ConnectorRole.ETCD_SINK;
-import static io.picsou.standby.pair.model.ConnectorRole.ETCD_SOURCE;
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SINK;
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SOURCE;
+import static io.picsou.standby.pair.model.ConnectorRole.READER;
+import static io.picsou.standby.pair.model.ConnectorRole.RECEIVER;
+import static io.picsou.standby.pair.model.ConnectorRole.SENDER;
+import static io.picsou.standby.pair.model.ConnectorRole.WRITER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -80,7 +80,7 @@ class LinkRepairTest {
   void aHandoverLeavesALostTopicOnlyIfThePrimaryCanReplaceItsEntries() throws InterruptedException {
     begin();
     model.setCut(true);
-    model.deleteTopic(PICSOU_SOURCE);
+    model.deleteTopic(RECEIVER);
     file = HandoverTest.file("012", "01", false);
     clusters.compacted = Long.MAX_VALUE;
     assertThatThrownBy(this::start).hasMessageContaining("the previous pair file");
@@ -100,7 +100,7 @@ class LinkRepairTest {
     begin();
     model.settle();
     model.setCut(true);
-    model.deleteTopic(PICSOU_SOURCE);
+    model.deleteTopic(RECEIVER);
     file = HandoverTest.file("012", "01", false);
     start();
     start();
@@ -126,7 +126,7 @@ class LinkRepairTest {
   void aHandoverKeepsASilentTopicWithWritesThatThePrimaryHasLost() {
     begin();
     model.setCut(true);
-    model.deleteTopic(PICSOU_SOURCE);
+    model.deleteTopic(RECEIVER);
     file = HandoverTest.file("012", "01", false);
     clusters.lastRevision = model.checkpoint() + 1;
 
@@ -185,7 +185,7 @@ class LinkRepairTest {
     begin();
     model.setCut(true);
     start();
-    model.loseEntriesAfter(ETCD_SOURCE, 0);
+    model.loseEntriesAfter(READER, 0);
     model.setCut(false);
     start();
     assertFollows();
@@ -216,8 +216,8 @@ class LinkRepairTest {
   void aTopicThatHasCompactedRevisionsRefillsARebuiltKafka() throws InterruptedException {
     begin();
     clusters.compacted = Long.MAX_VALUE;
-    model.loseEntriesAfter(PICSOU_SOURCE, 0);
-    List.of(PICSOU_SOURCE, ETCD_SINK).forEach(model::loseConnector);
+    model.loseEntriesAfter(RECEIVER, 0);
+    List.of(RECEIVER, WRITER).forEach(model::loseConnector);
     start();
     assertThat(generation()).isZero();
     assertFollows();
@@ -228,14 +228,14 @@ class LinkRepairTest {
     begin();
     long received = model.received();
     clusters.lastRevision = model.checkpoint() + 1;
-    model.loseEntriesAfter(ETCD_SOURCE, 0);
-    List.of(ETCD_SOURCE, PICSOU_SINK).forEach(model::loseConnector);
+    model.loseEntriesAfter(READER, 0);
+    List.of(READER, SENDER).forEach(model::loseConnector);
     for (int run = 0; run < 2; run++) {
       assertThatThrownBy(this::start).hasMessage("the primary has lost writes");
     }
     assertThat(model.checkpoint()).isEqualTo(received);
     assertThat(clusters.snapshots).isZero();
-    assertThat(model.runs(ETCD_SOURCE)).isFalse();
+    assertThat(model.runs(READER)).isFalse();
   }
 
   @Test
@@ -313,7 +313,7 @@ class LinkRepairTest {
   }
 
   private int generation() {
-    return LinkModel.link(file).generationOf(PICSOU_SINK, model.settings(PICSOU_SINK));
+    return LinkModel.link(file).generationOf(SENDER, model.settings(SENDER));
   }
 
   private void assertFollows() {

@@ -83,7 +83,8 @@ class LinkUpdateTest {
         "b.picsou.tls.cert=b.pem | Give both sides",
         "a.picsou.send.window.bytes=40000000 | at least twice",
         "b.etcd.endpoints=b0:1,b1:1,b2:1,b3:1 | a port for each of its 4 receivers",
-        "b.picsou.listen=0.0.0.0:7200-7202 | Change b.picsou.receiving.places too",
+        "b.picsou.listen=0.0.0.0:7200-7202 | b.picsou.receiving.places the same ports",
+        "b.picsou.receiving.places=b:7200-7202 | b.picsou.receiving.places the same ports",
         "a.etcd.endpoints=a0:1,a1:1 | topic sent needs partitions=2",
         "a.etcd.endpoints=a0:1,a1:1 a.topic.sent=wider | set a.command.kafka.bootstrap.servers",
         "b.topic.received=named | topic named needs partitions=1"
@@ -101,24 +102,23 @@ class LinkUpdateTest {
     PairLink any = LinkModel.link(FILE);
     String id = "a-to-b-20260131-235959-3fa2c1";
     PairLink declared = new PairLink(any.pair(), any.from(), any.to(), id, 0, 0, false);
-    assertThat(declared.settings(ConnectorRole.ETCD_SINK)).doesNotContainKey(key);
+    assertThat(declared.settings(ConnectorRole.WRITER)).doesNotContainKey(key);
 
     PairLink link = declared.startingAfter(812);
     Map<ConnectorRole, RegisteredConnector> found = new HashMap<>();
     for (ConnectorRole role : ConnectorRole.values()) {
       Map<String, String> settings = link.settings(role);
       settings.putAll(Tuning.all(link, role));
-      if (role == ConnectorRole.PICSOU_SINK) {
+      if (role == ConnectorRole.SENDER) {
         settings.remove(key);
       }
       found.put(role, RegisteredConnector.stopped(link.name(role), settings));
     }
 
     LinkUpdate update = LinkUpdate.plan(model.workers(link), link, found);
-    assertThat(update.settings(ConnectorRole.ETCD_SINK)).containsEntry(key, "wait");
-    assertThat(update.settings(ConnectorRole.PICSOU_SINK)).doesNotContainKey(key);
-    assertThat(update.withHandover().settings(ConnectorRole.PICSOU_SINK))
-        .containsEntry(key, "wait");
+    assertThat(update.settings(ConnectorRole.WRITER)).containsEntry(key, "wait");
+    assertThat(update.settings(ConnectorRole.SENDER)).doesNotContainKey(key);
+    assertThat(update.withHandover().settings(ConnectorRole.SENDER)).containsEntry(key, "wait");
   }
 
   @Test
@@ -142,12 +142,8 @@ class LinkUpdateTest {
 
   @Test
   void aLinkKeepsTheReplicationFactorThatWasChosenForItsTopics() throws InterruptedException {
-    model
-        .settings(ConnectorRole.PICSOU_SOURCE)
-        .put("topic.creation.default.replication.factor", "3");
-    model
-        .settings(ConnectorRole.PICSOU_SOURCE)
-        .put("topic.creation.default.min.insync.replicas", "2");
+    model.settings(ConnectorRole.RECEIVER).put("topic.creation.default.replication.factor", "3");
+    model.settings(ConnectorRole.RECEIVER).put("topic.creation.default.min.insync.replicas", "2");
     assertThat(plan("picsou.phi=64").needsHandover()).isFalse();
     assertThat(plan("b.topic.creation.default.replication.factor=4").needsHandover()).isTrue();
   }
@@ -155,7 +151,7 @@ class LinkUpdateTest {
   @Test
   void aHandoverWarnsIfItsTopicsLoseTheirReplicationFactor() throws InterruptedException {
     String factor = "topic.creation.default.replication.factor";
-    model.settings(ConnectorRole.PICSOU_SOURCE).put(factor, "3");
+    model.settings(ConnectorRole.RECEIVER).put(factor, "3");
 
     plan("picsou.receiving.u=0 b." + factor + "=3 b.topic.creation.default.min.insync.replicas=2");
     assertThat(model.output()).isEmpty();
@@ -171,13 +167,13 @@ class LinkUpdateTest {
     PairLink link = LinkModel.link(FILE);
     PairWorkers workers = model.workers(link);
     Map<ConnectorRole, RegisteredConnector> found = workers.find(link);
-    RegisteredConnector sink = found.get(ConnectorRole.ETCD_SINK);
+    RegisteredConnector sink = found.get(ConnectorRole.WRITER);
     List<Task> tasks =
         IntStream.range(0, 3)
             .mapToObj(id -> new Task(id, "w" + id, id < lost ? "UNASSIGNED" : "RUNNING", null))
             .toList();
     found.put(
-        ConnectorRole.ETCD_SINK,
+        ConnectorRole.WRITER,
         new RegisteredConnector(sink.name(), sink.settings(), sink.instance(), tasks));
 
     LinkState state =
@@ -187,8 +183,6 @@ class LinkUpdateTest {
             .running(isEnding ? Goal.Move.IF_HALF_ARE_LOST : Goal.Move.IF_ANY_IS_LOST);
     assertThat(ConnectorPlanner.next(goal, state, Journal.begin(state, Duration.ZERO)))
         .isEqualTo(
-            moves
-                ? new Action.Call(Action.Operation.STOP, ConnectorRole.ETCD_SINK)
-                : Action.REACHED);
+            moves ? new Action.Call(Action.Operation.STOP, ConnectorRole.WRITER) : Action.REACHED);
   }
 }

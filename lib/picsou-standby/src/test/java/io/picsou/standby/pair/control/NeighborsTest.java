@@ -1,6 +1,6 @@
 package io.picsou.standby.pair.control;
 
-import static io.picsou.standby.pair.model.ConnectorRole.PICSOU_SOURCE;
+import static io.picsou.standby.pair.model.ConnectorRole.RECEIVER;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -17,7 +17,7 @@ class NeighborsTest {
   private static final String SEPARATE = "0.0.0.0:7200-7204";
 
   private final Map<String, Map<String, String>> registered =
-      new HashMap<>(Map.of("other", link(3, SHARED, "taken").settings(PICSOU_SOURCE)));
+      new HashMap<>(Map.of("other", link(3, SHARED, "taken").settings(RECEIVER)));
 
   private static PairLink link(int receivers, String listen, String topic) {
     String members =
@@ -34,11 +34,11 @@ class NeighborsTest {
 
   private void register(int receivers, String listen) {
     PairLink link = link(receivers, listen, "own");
-    registered.put(link.name(PICSOU_SOURCE), link.settings(PICSOU_SOURCE));
+    registered.put(link.name(RECEIVER), link.settings(RECEIVER));
   }
 
   private void check(int receivers, String listen) {
-    Neighbors.check(link(receivers, listen, "own"), PICSOU_SOURCE, registered);
+    Neighbors.check(link(receivers, listen, "own"), RECEIVER, registered);
   }
 
   private void assertTooFewPorts(int receivers, String listen) {
@@ -76,7 +76,7 @@ class NeighborsTest {
 
   @Test
   void theTopicOfAnotherConnectorIsRefused() {
-    assertThatThrownBy(() -> Neighbors.check(link(1, SEPARATE, "taken"), PICSOU_SOURCE, registered))
+    assertThatThrownBy(() -> Neighbors.check(link(1, SEPARATE, "taken"), RECEIVER, registered))
         .hasMessageContainingAll("other already writes to topic taken", "b.topic.received");
   }
 }

@@ -63,7 +63,7 @@ class PairConnectorsTest {
 
   /** Pairs that share workers have the same receiver addresses by default. */
   @ParameterizedTest
-  @CsvSource({"PICSOU_SINK, ETCD_SOURCE", "PICSOU_SOURCE, ETCD_SINK"})
+  @CsvSource({"SENDER, READER", "RECEIVER, WRITER"})
   void connectorsOfAnotherPairAreForeign(ConnectorRole link, ConnectorRole etcd) {
     PairSide side = OWN.sideOf(link);
     PairLink onSameWorkers = link("other", "own");

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class PairFilesTest {
-  private static final ConnectorRole SINK = ConnectorRole.ETCD_SINK;
+  private static final ConnectorRole SINK = ConnectorRole.WRITER;
   private static final List<String> FRAGMENTS =
       List.of(
           "\"",

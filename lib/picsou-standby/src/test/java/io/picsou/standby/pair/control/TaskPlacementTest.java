@@ -74,13 +74,13 @@ class TaskPlacementTest {
     return new TaskPlacement(
         LinkModel.link(Map.of("a.etcd.endpoints", "a0,a1,a2", "b.etcd.endpoints", "b0,b1,b2")),
         Map.of(
-            ConnectorRole.ETCD_SOURCE,
+            ConnectorRole.READER,
             on("pqr", ""),
-            ConnectorRole.PICSOU_SINK,
+            ConnectorRole.SENDER,
             on("pqr", quorum),
-            ConnectorRole.PICSOU_SOURCE,
+            ConnectorRole.RECEIVER,
             on(receivers, ""),
-            ConnectorRole.ETCD_SINK,
+            ConnectorRole.WRITER,
             on(sinks, "")),
         new LinkPaths(
             IntStream.range(0, paths.length())

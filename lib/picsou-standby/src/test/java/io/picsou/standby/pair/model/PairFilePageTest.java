@@ -34,7 +34,7 @@ class PairFilePageTest {
   void theDefaultsAreThoseOfEachConnector() throws IOException {
     List<String> documentedElsewhere = new ArrayList<>();
     for (ConnectorRole role : ConnectorRole.values()) {
-      String type = role.type().replaceFirst(".*\\.(\\w+)Connector", "`$1`");
+      String type = LINK.type(role).className().replaceFirst(".*\\.(\\w+)Connector", "`$1`");
       String row = "\\| (All|%s|%s) \\|.*".formatted(role.isSource() ? "Sources" : "Sinks", type);
       List<String> documented =
           section("Defaults")
@@ -103,7 +103,7 @@ class PairFilePageTest {
   @Test
   void theSettingsOfConnectAreListed() throws IOException {
     assertThat(code(section("Settings of the connectors")))
-        .containsAll(ConnectorRole.passedPrefixes());
+        .containsAll(ConnectorType.passedPrefixes());
   }
 
   @Test
@@ -137,17 +137,17 @@ class PairFilePageTest {
   private static Set<String> connectorSettings() {
     Set<String> settings = new TreeSet<>();
     for (ConnectorRole role : ConnectorRole.values()) {
-      settings.addAll(role.settingNames());
+      settings.addAll(LINK.type(role).settingNames());
     }
     return settings;
   }
 
   private static boolean isAllowed(String key) {
-    return ConnectorRole.problem(key, /* hasSidePrefix= */ true) == null;
+    return PairKind.ETCD.problem(key, /* hasSidePrefix= */ true) == null;
   }
 
   private static boolean isAllowedWithoutSide(String key) {
-    return ConnectorRole.problem(key, /* hasSidePrefix= */ false) == null;
+    return PairKind.ETCD.problem(key, /* hasSidePrefix= */ false) == null;
   }
 
   private static String section(String heading) throws IOException {

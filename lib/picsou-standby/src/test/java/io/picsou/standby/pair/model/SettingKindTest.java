@@ -16,9 +16,9 @@ class SettingKindTest {
         new PairSide("a", Map.of("workers", "wa", "etcd.endpoints", "a0:1", "topic.sent", "t"));
     PairSide b = new PairSide("b", Map.of("workers", "wb", "etcd.endpoints", "b0:1"));
     PairLink link = PairLink.withNewId(new Pair("pair", List.of(a, b), Map.of()), a, b, false);
-    Set<String> settings = new TreeSet<>(ConnectorRole.passedPrefixes());
+    Set<String> settings = new TreeSet<>(ConnectorType.passedPrefixes());
     for (ConnectorRole role : ConnectorRole.values()) {
-      settings.addAll(role.settingNames());
+      settings.addAll(link.type(role).settingNames());
       settings.addAll(link.inGeneration(1).settings(role).keySet());
     }
     return settings;
@@ -37,11 +37,11 @@ class SettingKindTest {
     List<String> entries =
         Arrays.stream(SettingKind.values()).flatMap(kind -> kind.entries().stream()).toList();
     assertThat(entries).doesNotHaveDuplicates();
-    for (ConnectorRole role : ConnectorRole.values()) {
-      assertThat(entries).doesNotContainAnyElementsOf(role.settingNames());
-      for (String setting : role.settingNames()) {
-        assertThat(SettingKind.declaredBy(role, setting))
-            .as("%s of %s", setting, role)
+    for (ConnectorType type : PairKind.ETCD.types()) {
+      assertThat(entries).doesNotContainAnyElementsOf(type.settingNames());
+      for (String setting : type.settingNames()) {
+        assertThat(SettingKind.declaredBy(type, setting))
+            .as("%s of %s", setting, type)
             .isEqualTo(SettingKind.of(setting));
       }
     }

@@ -77,16 +77,16 @@ final class EtcdConnectors implements EtcdReplication {
     // MirrorMaker 2 needs only one copy of the log, so only one member is read.
     PairLink mirror =
         mirror(system.isMirrorMaker() ? source.subList(0, 1) : source, target, endpoints);
-    Connector reader = connector(mirror, ConnectorRole.ETCD_SOURCE, accepted);
-    Connector sender = connector(mirror, ConnectorRole.PICSOU_SINK, accepted);
-    Connector receiver = connector(mirror, ConnectorRole.PICSOU_SOURCE, accepted);
-    Connector applier = connector(mirror, ConnectorRole.ETCD_SINK, accepted);
+    Connector reader = connector(mirror, ConnectorRole.READER, accepted);
+    Connector sender = connector(mirror, ConnectorRole.SENDER, accepted);
+    Connector receiver = connector(mirror, ConnectorRole.RECEIVER, accepted);
+    Connector applier = connector(mirror, ConnectorRole.WRITER, accepted);
     if (!system.isMirrorMaker()) {
       return List.of(reader, sender, receiver, applier);
     }
     // It consumes like a sender, but keeps its larger fetches, and produces like a receiver.
     // The etcd source paces its batches, so a delay of its own would only age the copy.
-    String topic = mirror.topic(ConnectorRole.ETCD_SOURCE);
+    String topic = mirror.topic(ConnectorRole.READER);
     Map<String, String> settings =
         system.mirrorMaker(topic, new Topology(1, 0, 0, 0, 1), endpoints);
     renamed(sender.settings(), "consumer.override.", "source.consumer.")

@@ -36,7 +36,7 @@ class EtcdConnectorsTest {
     assertThat(connectors.get(1).settings()).containsEntry("picsou.receiving.places", PLACES);
     assertThat(connectors.get(2).settings())
         .containsEntry("picsou.listen", PLACES)
-        .containsEntry("producer.override.tuned", "PICSOU_SOURCE");
+        .containsEntry("producer.override.tuned", "RECEIVER");
   }
 
   @Test
@@ -49,8 +49,8 @@ class EtcdConnectorsTest {
     assertThat(connectors.get(0).settings()).containsEntry("etcd.endpoints", "a0:2379");
     assertThat(connectors.get(1).settings())
         .containsEntry("topics", topic)
-        .containsEntry("producer.override.tuned", "PICSOU_SOURCE")
-        .containsEntry("source.consumer.tuned", "PICSOU_SINK")
+        .containsEntry("producer.override.tuned", "RECEIVER")
+        .containsEntry("source.consumer.tuned", "SENDER")
         .containsEntry("source.consumer.isolation.level", "read_committed");
     assertThat(connectors.get(2).settings()).containsEntry("topics", "a." + topic);
   }

@@ -1,0 +1,123 @@
+package io.picsou.standby.pair.control;
+
+import io.picsou.common.Time;
+import io.picsou.common.Timer;
+import io.picsou.rsm.RsmException;
+import io.picsou.standby.pair.logs.LinkView;
+import io.picsou.standby.pair.logs.LogStatus;
+import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.ProgressOutput;
+import io.picsou.standby.pair.planner.ConnectorPlanner;
+import io.picsou.standby.pair.planner.Goal;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+
+/** Waits until every hop of a started link works, and the copies have caught up with the log. */
+public final class LogCatchUp {
+  private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+  /**
+   * How long changed connectors are observed at least. Old tasks report until they are replaced,
+   * and a reader reports a missing file after 5 s.
+   */
+  private static final Duration PROBATION = Duration.ofSeconds(7);
+
+  /** With fewer unread bytes, the readers count as having reached the end of a growing log. */
+  private static final long BACKLOG_BYTES = 1 << 20;
+
+  private final PairSession session;
+  private final LogConnectors link;
+  private final ProgressOutput out;
+
+  /** The entry that all copies must reach, or -1 until the readers have passed the backlog. */
+  private long target = -1;
+
+  private long firstBacklog = -1;
+
+  /** When tasks were last restarted, or null. */
+  private Duration restartedAt;
+
+  public LogCatchUp(PairSession session, LogConnectors link, ProgressOutput out) {
+    this.session = session;
+    this.link = link;
+    this.out = out;
+  }
+
+  /**
+   * Returns the status once the goal holds, or throws the cause of a stall.
+   *
+   * @param hasChanged whether the command has just changed any connector
+   */
+  public LogStatus await(boolean hasChanged) throws InterruptedException {
+    restartedAt = hasChanged ? Time.SYSTEM.now() : null;
+    Timer probation = Timer.start(hasChanged ? PROBATION : Duration.ZERO);
+    Timer stall = Timer.start(session.timeout());
+    Timer fault = Timer.start(PROBATION);
+    long copied = 0;
+    try (ProgressOutput.Waiting waiting = out.beginWait()) {
+      while (true) {
+        LogStatus status = new LogStatus(link.observe());
+        if (fallBackOrRefuseFailures(status.view())) {
+          probation.reset(PROBATION);
+          stall.reset();
+        }
+        List<String> problems = status.problems();
+        chooseTarget(status);
+        boolean hasCaughtUp = target >= 0 && status.copiedEntries() >= target;
+        if (hasCaughtUp && problems.isEmpty() && probation.isExpired()) {
+          return status;
+        }
+        if (!hasCaughtUp && status.copiedEntries() > copied) {
+          copied = status.copiedEntries();
+          stall.reset();
+        }
+        if (status.reportedFaults().isEmpty()) {
+          fault.reset();
+        }
+        if (fault.isExpired() || (stall.isExpired() && probation.isExpired())) {
+          throw RsmException.fatal(
+              "%s%nThe connectors keep running. Fix the cause, and repeat this command."
+                  .formatted(
+                      problems.isEmpty()
+                          ? "The copy does not grow. " + status.lag()
+                          : String.join(System.lineSeparator(), problems)));
+        }
+        waiting.set("the copy. " + (problems.isEmpty() ? status.lag() : problems.get(0)));
+        Time.SYSTEM.sleep(POLL_INTERVAL);
+      }
+    }
+  }
+
+  /** A backlog that grows never ends, so the target is then fixed too. */
+  private void chooseTarget(LogStatus status) {
+    LinkView view = status.view();
+    if (target > 0 || view.replicas(ConnectorRole.READER).size() < view.link().from().replicas()) {
+      return;
+    }
+    long unread = status.unreadBytes();
+    boolean hasRead = status.logEntries() > 0;
+    firstBacklog = firstBacklog < 0 && hasRead ? unread : firstBacklog;
+    boolean isAtEnd = unread <= BACKLOG_BYTES || (hasRead && unread > firstBacklog + BACKLOG_BYTES);
+    target = isAtEnd ? status.logEntries() : -1;
+  }
+
+  /** Returns true if it has withdrawn a default at which tasks have failed. */
+  private boolean fallBackOrRefuseFailures(LinkView view) throws InterruptedException {
+    Map<ConnectorRole, Map<String, String>> fallbacks =
+        session.workers().fallbacks(view.link(), view.connectors());
+    if (!fallbacks.isEmpty()) {
+      session.reconciler(view.link()).require(new Goal.Running(fallbacks, Goal.Move.ALWAYS));
+      restartedAt = Time.SYSTEM.now();
+      return true;
+    }
+    List<String> failures =
+        ConnectorPlanner.failures(view.connectors().values(), restartedAt, Time.SYSTEM.now());
+    if (!failures.isEmpty()) {
+      throw RsmException.fatal(
+          "%s%nFix that, then repeat this command."
+              .formatted(String.join(System.lineSeparator(), failures)));
+    }
+    return false;
+  }
+}

@@ -1,0 +1,154 @@
+package io.picsou.standby.pair.logs;
+
+import io.picsou.common.connect.MetricsReport;
+import io.picsou.common.connect.WorkerMessage;
+import io.picsou.rsm.RsmException;
+import io.picsou.rsm.file.FileConfig;
+import io.picsou.standby.pair.model.ConnectCluster;
+import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.LogAndCopy;
+import io.picsou.standby.pair.model.PairLink;
+import io.picsou.standby.pair.model.PairSide;
+import io.picsou.standby.pair.rest.RegisteredConnector;
+import io.picsou.standby.pair.rest.RegisteredConnector.Task;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * The connectors of a link of log files, and the metrics of their tasks. Immutable.
+ *
+ * @param connectors those that exist. The tasks of workers that do not answer are UNREACHABLE
+ * @param beans one message for each MBean. It may occur more than once
+ * @param unlisted the workers that run tasks, and that the pair file does not name directly
+ */
+public record LinkView(
+    PairLink link,
+    Map<ConnectorRole, RegisteredConnector> connectors,
+    List<WorkerMessage> beans,
+    List<String> unlisted) {
+
+  /** A load balancer passes each request to any of its workers. */
+  private static final int MAX_ROUNDS = 20;
+
+  /** Asks the workers of one side for the metrics of its connectors. */
+  public static LinkView ask(
+      ConnectCluster workers,
+      PairLink link,
+      PairSide side,
+      Map<ConnectorRole, RegisteredConnector> found)
+      throws InterruptedException {
+    List<String> unlisted =
+        found.values().stream()
+            .flatMap(each -> each.tasks().stream())
+            .filter(Task::runs)
+            .map(Task::worker)
+            .distinct()
+            .filter(id -> side.addresses().stream().noneMatch(each -> each.isWorker(id)))
+            .toList();
+    String names =
+        found.values().stream()
+            .flatMap(each -> Stream.of(each.name(), each.setting(PairLink.LINK)))
+            .filter(name -> !name.isEmpty())
+            .collect(Collectors.joining(","));
+    WorkerMessage question = WorkerMessage.of(Map.of(MetricsReport.NAMES, names));
+    List<WorkerMessage> beans = new ArrayList<>();
+    LinkView view = new LinkView(link, found, beans, unlisted);
+    int rounds = found.isEmpty() ? 0 : unlisted.isEmpty() ? 1 : MAX_ROUNDS;
+    for (int round = 0; round < rounds && !view.showsAllReplicas(); round++) {
+      beans.addAll(
+          Questions.ask(workers, link, ConnectorRole.RECEIVER, MetricsReport.SETTING, question));
+    }
+    return view;
+  }
+
+  private boolean showsAllReplicas() {
+    return connectors.keySet().stream()
+        .allMatch(role -> replicas(role).size() >= link.sideOf(role).replicas());
+  }
+
+  /** Combines the views of several sides. */
+  public static LinkView of(PairLink link, Collection<LinkView> sides) {
+    Map<ConnectorRole, RegisteredConnector> connectors = new EnumMap<>(ConnectorRole.class);
+    sides.forEach(side -> connectors.putAll(side.connectors()));
+    return new LinkView(
+        link,
+        connectors,
+        sides.stream().flatMap(side -> side.beans().stream()).toList(),
+        sides.stream().flatMap(side -> side.unlisted().stream()).distinct().toList());
+  }
+
+  /** Returns the latest main metrics of each replica of a connector that has reported. */
+  public SortedMap<Integer, WorkerMessage> replicas(ConnectorRole role) {
+    SortedMap<Integer, WorkerMessage> all = new TreeMap<>();
+    if (role == ConnectorRole.RECEIVER) {
+      ofType("receiver").forEach(bean -> all.put((int) bean.number("replica"), bean));
+    } else {
+      of(role, role.isSource() ? "source" : "sink")
+          .forEach(bean -> all.put((int) bean.number("partition"), bean));
+    }
+    return all;
+  }
+
+  /** Returns the beans of a connector's tasks, in the order of their partitions. */
+  Stream<WorkerMessage> of(ConnectorRole role, String type) {
+    return ofType(type)
+        .filter(bean -> bean.text("connector").equals(link.name(role)))
+        .sorted(Comparator.comparingLong(bean -> bean.number("partition")));
+  }
+
+  Stream<WorkerMessage> ofType(String type) {
+    return beans.stream().filter(bean -> bean.text("type").equals(type));
+  }
+
+  /**
+   * Returns the ID of the link that some connectors belong to, or nothing if there are none. They
+   * are the pair's own if the command has registered them for its log or for its copy.
+   *
+   * @throws RsmException if they are not the pair's own
+   */
+  public static Optional<String> ownLink(
+      PairLink link, Map<ConnectorRole, RegisteredConnector> found) {
+    long withPath = found.keySet().stream().filter(LinkView::hasFile).count();
+    if (found.values().stream().anyMatch(each -> each.setting(PairLink.OWNER).isEmpty())
+        || (withPath > 0 && otherPaths(link, found).size() == withPath)) {
+      throw RsmException.fatal(
+          "The workers run %s for other files than %s names, or somebody has registered them by hand. Nothing was changed. For a second link, set %s in the file."
+              .formatted(
+                  found.values().stream()
+                      .map(RegisteredConnector::name)
+                      .collect(Collectors.joining(", ")),
+                  link.pair().file(),
+                  LogAndCopy.NAME));
+    }
+    return found.values().stream().map(each -> each.setting(PairLink.OWNER)).findFirst();
+  }
+
+  private static boolean hasFile(ConnectorRole role) {
+    return role == ConnectorRole.READER || role == ConnectorRole.WRITER;
+  }
+
+  /** Returns a sentence for the reader and for the writer, if the pair file has another path. */
+  public static List<String> otherPaths(
+      PairLink link, Map<ConnectorRole, RegisteredConnector> found) {
+    List<String> sentences = new ArrayList<>();
+    found.forEach((role, connector) -> {
+      String wanted = new LogAndCopy(link.pair()).path(link.sideOf(role));
+      String path = connector.setting(FileConfig.PATH);
+      if (hasFile(role) && !path.equals(wanted)) {
+        sentences.add(
+            "%s uses %s, but %s names %s."
+                .formatted(connector.name(), path, link.pair().file(), wanted));
+      }
+    });
+    return sentences;
+  }
+}
