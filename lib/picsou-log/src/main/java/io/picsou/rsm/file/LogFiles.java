@@ -64,6 +64,20 @@ public final class LogFiles {
     }
   }
 
+  /** Returns whether the checkpoint of a file or directory says that it is a copy of text. */
+  public static boolean isTextCopy(Path path) throws IOException {
+    return NewestCheckpoint.of(path).filter(NewestCheckpoint::isText).isPresent();
+  }
+
+  /**
+   * Reads a text file or a directory of text segments up to its checkpoint, and compares it with
+   * that checkpoint and with the names of the segments. Lines have no checksums, so a changed byte
+   * is found only in the first 16 KiB of the last file, and in the last 16 to 32 KiB.
+   */
+  public static TextReport verifyText(Path path) throws IOException {
+    return TextVerifier.verify(path);
+  }
+
   /** Adds a file to the tally, and returns its torn tail or null. The last has no next base. */
   private static TornTail scan(
       Path file, long base, Long nextBase, Tally tally, LongConsumer progress) throws IOException {
@@ -112,6 +126,14 @@ public final class LogFiles {
     return Segments.trim(path, before, keepBytes, Disk.LOCAL);
   }
 
+  static MessageDigest sha256() {
+    try {
+      return MessageDigest.getInstance("SHA-256");
+    } catch (NoSuchAlgorithmException e) {
+      throw new IllegalStateException("every Java platform has SHA-256", e);
+    }
+  }
+
   /** Accumulates the statistics of a report. */
   private static final class Tally {
     private final MessageDigest digest = sha256();
@@ -149,14 +171,6 @@ public final class LogFiles {
           hex,
           Optional.ofNullable(tail),
           Optional.ofNullable(damage));
-    }
-
-    private static MessageDigest sha256() {
-      try {
-        return MessageDigest.getInstance("SHA-256");
-      } catch (NoSuchAlgorithmException e) {
-        throw new IllegalStateException("every Java platform has SHA-256", e);
-      }
     }
   }
 }

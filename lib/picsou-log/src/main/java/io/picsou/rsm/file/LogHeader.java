@@ -7,6 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * The fixed header of every log file: a magic string, the format version and four zero bytes. It
@@ -59,14 +60,27 @@ final class LogHeader {
           "%s: log format version %s, this program reads versions up to %s; use the program that wrote it"
               .formatted(path, found.getInt(MAGIC.length), VERSION_WITH_GAPS));
     }
-    if (Segments.isText(path)) {
-      throw RsmException.fatal(
-          "%s has segments of text, not of records. Print them with cat %s/*.log, and give a FileSink file.format=lines"
-              .formatted(path.getParent(), path.getParent()));
+    throw noHeader(path);
+  }
+
+  /** Only the checkpoint tells a log with a damaged header from a file of another format. */
+  private static RsmException noHeader(Path path) throws IOException {
+    Path log = Segments.logOf(path);
+    Optional<NewestCheckpoint> checkpoint = NewestCheckpoint.of(log);
+    if (checkpoint.isEmpty()) {
+      return new UnknownFormatException(path);
     }
-    throw RsmException.fatal(
-        "%s is not a Picsou log file (wrong bytes at its start); check file.path, or restore the file. For a text or JSON Lines file, set file.format=lines in the connector"
-            .formatted(path));
+    if (!checkpoint.get().isText()) {
+      return RsmException.fatal(
+          path
+              + " is not a Picsou log file (wrong bytes at its start); check file.path, or restore the file");
+    }
+    return RsmException.fatal(
+        log.equals(path)
+            ? "%s is a copy of text, not of records. Print it with cat, and give a connector file.format=lines"
+                .formatted(log)
+            : "%s has segments of text, not of records. Print them with cat %s/*.log, and give a FileSink file.format=lines"
+                .formatted(log, log));
   }
 
   /**

@@ -51,14 +51,15 @@ final class Segments {
         .map(each -> Long.parseLong(each.replace(".log", "")));
   }
 
-  /** Returns whether a file is a segment of a directory whose last checkpoint is that of text. */
-  static boolean isText(Path file) throws IOException {
-    Path log = file.getParent();
-    if (log == null || !NAME.matcher(file.getFileName().toString()).matches()) {
-      return false;
-    }
-    Long last = bases(log).pollLast();
-    return last != null && StoredOffset.load(LogCheckpoint.file(file(log, last))).isPresent();
+  /** Returns the base of a segment, or 1 for any other file. */
+  static long base(Path file) {
+    return baseOf(String.valueOf(file.getFileName())).orElse(1L);
+  }
+
+  /** Returns the directory of a segment. Any other file is a log by itself. */
+  static Path logOf(Path file) {
+    boolean isSegment = baseOf(String.valueOf(file.getFileName())).isPresent();
+    return file.getParent() != null && isSegment ? file.getParent() : file;
   }
 
   /** Returns the file that identifies the deleted segment before a base. */

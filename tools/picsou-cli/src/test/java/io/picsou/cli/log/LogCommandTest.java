@@ -13,6 +13,8 @@ import io.picsou.core.entry.Header;
 import io.picsou.core.proof.Ed25519;
 import io.picsou.core.proof.ProofVerifier;
 import io.picsou.core.proof.SigningCluster;
+import io.picsou.rsm.EntryApplier;
+import io.picsou.rsm.file.FileConfig;
 import io.picsou.rsm.file.FileLogAppender;
 import io.picsou.rsm.file.FileLogReader;
 import io.picsou.rsm.file.LogFiles;
@@ -29,10 +31,14 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Stream;
+import org.apache.kafka.common.config.AbstractConfig;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class LogCommandTest {
   @TempDir private Path directory;
@@ -269,6 +275,76 @@ class LogCommandTest {
     Files.writeString(log, "this is no log at all, but it is long enough");
     assertThat(picsou("verify")).isEqualTo(1);
     assertThat(err.toString()).contains("not a Picsou log file");
+  }
+
+  /** Writes two lines as FileSink does. */
+  private void writeTextCopy(long segmentBytes) throws InterruptedException {
+    Map<String, Object> settings =
+        Map.of(
+            "file.path",
+            log.toString(),
+            "file.format",
+            "lines",
+            "file.segment.bytes",
+            segmentBytes);
+    try (EntryApplier applier =
+        new FileConfig(new AbstractConfig(FileConfig.applierSettings(), settings, false))
+            .openApplier()) {
+      applier.apply(
+          Frame.of(
+              List.of(
+                  Entry.of(1, "one".getBytes(ISO_8859_1)),
+                  Entry.of(2, "three".getBytes(ISO_8859_1)))));
+      applier.flush();
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(longs = {0, 5})
+  void aTextCopyIsKnownByItsCheckpoint(long segmentBytes) throws Exception {
+    writeTextCopy(segmentBytes);
+
+    assertThat(picsou("verify")).isZero();
+    assertThat(out.toString())
+        .contains("2 lines, as its checkpoint says", "Lines have no checksums")
+        .doesNotContain("intact");
+    assertThat(picsou("stat", "--json")).isZero();
+    assertThat(out.toString().replace('"', '\''))
+        .contains("'entries':2,'first':1,'last':2,'bytes':10,'smallest':4,'largest':6")
+        .doesNotContain("unread");
+    assertThat(picsou("cat")).isOne();
+    assertThat(err.toString()).contains("of text, not of records").doesNotContain("restore");
+  }
+
+  @Test
+  void aTextCopyMayBeLongerThanItsCheckpointButNotShorter() throws Exception {
+    writeTextCopy(0);
+
+    Files.writeString(log, "one\nthree\nfour\n");
+    assertThat(picsou("verify")).isZero();
+    assertThat(out.toString()).contains("The 5 bytes after the checkpoint were not checked.");
+    assertThat(picsou("stat")).isZero();
+    assertThat(out.toString()).contains("last      2", "unread    5 bytes");
+
+    Files.writeString(log, "one\n");
+    assertThat(picsou("verify")).isOne();
+    assertThat(err.toString()).contains("line 2 ends at byte 10: it has only 4 bytes");
+    assertThat(picsou("stat")).isOne();
+  }
+
+  @Test
+  void textWithoutACheckpointNeedsItsFormat() throws IOException {
+    Files.writeString(log, "one\ntwo\n");
+    for (String command : List.of("stat", "verify")) {
+      assertThat(picsou(command)).isOne();
+      assertThat(err.toString()).contains("pass --format lines").doesNotContain("restore");
+      assertThat(picsou(command, "--format", "lines")).isZero();
+    }
+    assertThat(out.toString()).contains("2 lines, all complete", "no valid checkpoint");
+
+    Files.writeString(log, "one\ntw");
+    assertThat(picsou("verify", "--format=lines")).isOne();
+    assertThat(err.toString()).contains("ends within line 2").doesNotContainIgnoringCase("restore");
   }
 
   @Test
