@@ -6,7 +6,7 @@ import java.util.Properties;
 import java.util.TreeMap;
 
 /**
- * One connector's settings, as in a properties file for Connect's standalone mode.
+ * One connector's settings, as in a file for Connect's standalone mode.
  *
  * @param origin where the settings came from, for error messages
  * @param settings never null
@@ -26,7 +26,21 @@ public record ConnectorFile(String origin, Map<String, String> settings) {
    * @throws InvalidConfigurationException if it cannot be read
    */
   public static ConnectorFile read(Path file) {
-    Properties properties = TextFile.properties(file);
+    return of(file, TextFile.properties(file));
+  }
+
+  /**
+   * Like {@link #read}, but it also reads the JSON of Connect's standalone mode. A file is JSON if
+   * its text begins with a brace, or its name ends in {@code .json}.
+   */
+  public static ConnectorFile readPropertiesOrJson(Path file) {
+    String text = TextFile.read(file);
+    return TextFile.isJson(file, text)
+        ? new ConnectorFile(file.toString(), ConnectorJson.settings(file, text))
+        : of(file, TextFile.properties(file, text));
+  }
+
+  private static ConnectorFile of(Path file, Properties properties) {
     Map<String, String> settings = new TreeMap<>();
     properties
         .stringPropertyNames()

@@ -52,7 +52,19 @@ public final class TextFile {
    * @throws InvalidConfigurationException as {@link #read}
    */
   public static Properties properties(Path file) {
-    String text = read(file);
+    return properties(file, read(file));
+  }
+
+  /**
+   * Returns whether a file is meant to be JSON, even if it is malformed: its text begins with a
+   * brace, or its name ends in {@code .json}.
+   */
+  public static boolean isJson(Path file, String text) {
+    return text.stripLeading().startsWith("{")
+        || file.toString().toLowerCase(Locale.ROOT).endsWith(".json");
+  }
+
+  static Properties properties(Path file, String text) {
     Properties properties = new Properties();
     try {
       properties.load(new StringReader(text));

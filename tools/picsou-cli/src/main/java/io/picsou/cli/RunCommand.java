@@ -35,7 +35,7 @@ import picocli.CommandLine.Spec;
 @Command(
     name = "run",
     description = {
-      "Runs connectors without a broker, from properties files like those of Connect's"
+      "Runs connectors without a broker, from properties or JSON files like those of Connect's"
           + " standalone mode.",
       "An in-memory topic connects the sources and sinks that name it. SIGINT and SIGTERM"
           + " stop the process without losing data.",
@@ -49,7 +49,7 @@ final class RunCommand implements Callable<Integer> {
   @Parameters(
       arity = "1..*",
       paramLabel = "FILE",
-      description = "Properties files, one per connector.")
+      description = "Properties or JSON files, one per connector.")
   private List<Path> files;
 
   @Option(
@@ -152,7 +152,7 @@ final class RunCommand implements Callable<Integer> {
     List<String> problems = new ArrayList<>();
     for (Path file : files) {
       try {
-        read.add(ConnectorFile.read(file));
+        read.add(ConnectorFile.readPropertiesOrJson(file));
         SettingWarnings.print(file, spec.commandLine().getErr());
       } catch (InvalidConfigurationException e) {
         problems.add(e.getMessage());

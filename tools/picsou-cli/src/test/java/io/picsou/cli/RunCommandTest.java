@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -250,6 +251,45 @@ class RunCommandTest {
         .contains("wrong.properties: topic:")
         .contains("wrong.properties: start:")
         .contains("empty.properties: connector.class: is missing");
+  }
+
+  @Test
+  void runsBothFormsOfJson() throws IOException {
+    FakeConnectors.probe("source").limit = 3;
+    Path source =
+        file(
+            "source.json",
+            "{\"config\": {\"connector.class\": \"" + SOURCE + "\", \"topic\": \"t\",",
+            "\"name\": \"source\"},",
+            "\"name\": \"source\"}");
+    Path sink =
+        file(
+            "sink.json",
+            "{\"name\": \"sink\", \"connector.class\": \"" + SINK + "\",",
+            "\"topics\": \"t\", \"tasks.max\": 1}");
+
+    assertThat(run(source, sink, "--until-idle=0.2")).isZero();
+    assertThat(FakeConnectors.probe("sink").values).hasSize(3);
+    assertThat(err.toString()).doesNotContain("warning");
+  }
+
+  @Test
+  void malformedJsonIsNamedWithItsLine() throws IOException {
+    assertThat(run(file("a.json", "{", "\"name\": \"a\"", "\"config\": {}}"))).isEqualTo(2);
+    assertThat(err.toString()).contains("a.json, line 3: invalid JSON").doesNotContain("missing");
+  }
+
+  @Test
+  void theQuickStartNeedsOneFileForEachReplica() {
+    Object[] files =
+        Stream.of("1-reader", "2-sender", "3-receiver", "4-writer")
+            .map(name -> "../../examples/quick-start/file/" + name + ".json")
+            .toArray();
+
+    assertThat(run(files)).isEqualTo(2);
+    assertThat(err.toString().lines())
+        .hasSize(4)
+        .allMatch(line -> line.matches(".*(one file for each replica|is one replica).*"));
   }
 
   @Test

@@ -31,8 +31,9 @@ public final class SettingWarnings {
 
   /** Prints the warnings for a file that the command has read. A pipe cannot be read again. */
   public static void print(Path file, PrintWriter err) {
-    if (Files.isRegularFile(file)) {
-      find(TextFile.read(file)).forEach(each -> err.println("warning: " + file + ": " + each));
+    String text = Files.isRegularFile(file) ? TextFile.read(file) : "";
+    if (!TextFile.isJson(file, text)) {
+      find(text).forEach(each -> err.println("warning: " + file + ": " + each));
       err.flush();
     }
   }
