@@ -1,5 +1,8 @@
 package io.picsou.cli.status;
 
+import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import io.picsou.cli.status.ConnectorStatus.Flow;
 import io.picsou.standby.pair.rest.ConnectClient;
 import io.picsou.standby.pair.rest.ConnectClient.Request;
@@ -17,10 +20,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 
 /** Reads the status of Picsou's connectors from a Connect cluster. */
 final class ConnectorReader {
   private static final int PARALLEL_REQUESTS = 16;
+  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ConnectClient client;
 
@@ -54,8 +59,11 @@ final class ConnectorReader {
     List<Callable<ConnectorStatus>> reads = new ArrayList<>();
     for (RegisteredConnector each : all.connectors(all).values()) {
       if (kind(each) != null) {
-        reads.add(
-            () -> connector(each, kafka, committed ? offsets(each) : CommittedOffsets.UNKNOWN));
+        reads.add(() -> {
+          ConnectorStatus status =
+              connector(each, kafka, committed ? offsets(each) : CommittedOffsets.UNKNOWN);
+          return status.isSink() ? status.withUnreadTopics(unreadTopics(each)) : status;
+        });
       }
     }
     ExecutorService threads = Executors.newFixedThreadPool(PARALLEL_REQUESTS);
@@ -95,6 +103,30 @@ final class ConnectorReader {
         .orElse(CommittedOffsets.UNKNOWN);
   }
 
+  /**
+   * Compares a sink's setting with its active topics, to which Connect adds a topic at its first
+   * record. Workers with {@code topic.tracking.enable=false} and some gateways refuse the request.
+   */
+  private List<String> unreadTopics(RegisteredConnector sink) throws InterruptedException {
+    String setting = sink.setting("topics");
+    // Only the worker can resolve the variable of a config provider.
+    if (setting.isBlank() || setting.contains("${")) {
+      return List.of();
+    }
+    JsonNode active;
+    try {
+      Request request = Request.get(ConnectClient.connectorPath(sink.name()) + "/topics");
+      active = JSON.readTree(client.send(request).body()).path(sink.name()).path("topics");
+    } catch (UnreachableException | JsonProcessingException e) {
+      return List.of();
+    }
+    return Stream.of(setting.split(","))
+        .map(String::strip)
+        .filter(topic -> active.isArray() && !topic.isEmpty())
+        .filter(topic -> active.valueStream().noneMatch(each -> each.asText().equals(topic)))
+        .toList();
+  }
+
   /** Returns null for a connector that is not Picsou's. */
   static String kind(RegisteredConnector connector) {
     return ConnectorKinds.of(connector.setting("connector.class"));
@@ -121,6 +153,7 @@ final class ConnectorReader {
             LinkTls.isOn(config::get)),
         kind.equals(ConnectorStatus.CAPTURE)
             ? committed.ofPrefixes(connector.setting("etcd.include.prefixes"))
-            : committed);
+            : committed,
+        List.of());
   }
 }

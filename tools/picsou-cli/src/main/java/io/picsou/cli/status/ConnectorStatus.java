@@ -12,6 +12,8 @@ import java.util.stream.Collectors;
  * @param flow which entries it moves
  * @param committed its committed offsets, or {@link CommittedOffsets#UNKNOWN} if they were not
  *     fetched
+ * @param unreadTopics the topics of a sink from which Connect has seen it read no record; empty if
+ *     that is unknown
  */
 record ConnectorStatus(
     String name,
@@ -20,7 +22,8 @@ record ConnectorStatus(
     String state,
     List<Task> tasks,
     Flow flow,
-    CommittedOffsets committed) {
+    CommittedOffsets committed,
+    List<String> unreadTopics) {
 
   /**
    * Identifies a connector's input and output, so that it can be matched with its upstream.
@@ -41,6 +44,10 @@ record ConnectorStatus(
 
   /** The kind of connectors whose progress is an etcd revision instead of an entry. */
   static final String CAPTURE = "EtcdCdcSource";
+
+  ConnectorStatus withUnreadTopics(List<String> topics) {
+    return new ConnectorStatus(name, kind, worker, state, tasks, flow, committed, topics);
+  }
 
   boolean isCapture() {
     return kind.equals(CAPTURE);

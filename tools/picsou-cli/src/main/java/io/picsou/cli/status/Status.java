@@ -173,6 +173,18 @@ record Status(List<ConnectorStatus> connectors, List<Bean> metrics, List<String>
         .anyMatch(other -> !other.isReceiver() || showsSourceOf(other));
   }
 
+  /** Returns the topics that the sources write in the Kafka cluster of a connector. */
+  List<String> writtenTopics(ConnectorStatus connector) {
+    return connectors.stream()
+        .filter(other -> !other.isSink() && other.flow().kafka().equals(connector.flow().kafka()))
+        .map(other -> other.flow().topic())
+        .filter(Objects::nonNull)
+        .map(String::strip)
+        .distinct()
+        .sorted()
+        .toList();
+  }
+
   /** Whether the JMX of a task's worker has answered. */
   boolean shows(ConnectorStatus connector, Task task) {
     Map<String, String> tags =

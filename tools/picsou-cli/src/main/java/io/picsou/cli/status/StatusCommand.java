@@ -30,7 +30,7 @@ import picocli.CommandLine.Spec;
     name = "status",
     description = {
       "Reports whether Picsou's connectors on Kafka Connect workers run and keep up, and how old each copy of etcd is.",
-      "Without --jmx it sees only what has failed.",
+      "Without --jmx it sees only what has failed, and which sinks have read nothing.",
       "The exit code is 1 if a connector does not run, if one lags, or if a worker does not"
           + " answer."
     },
@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
       "0:everything keeps up",
       "1:something has failed, lags or does not answer",
       "2:invalid usage or configuration",
-      "3:nothing has failed, but --jmx does not cover all workers, or --max-age-seconds is given and neither the age nor the lag behind the primary is known"
+      "3:nothing has failed, but --jmx does not cover all workers, a connector reports no metrics, or --max-age-seconds is given and neither the age nor the lag behind the primary is known"
     })
 public final class StatusCommand implements Callable<Integer> {
   private static final int EXIT_UNKNOWN = 3;

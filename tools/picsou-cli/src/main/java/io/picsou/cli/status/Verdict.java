@@ -171,8 +171,14 @@ record Verdict(List<String> problems, List<String> unknown) {
           each.tasks().stream().filter(task -> task.runs() && !status.shows(each, task)).toList();
       hidden.forEach(
           task -> unseen.computeIfAbsent(task.worker(), w -> new TreeSet<>()).add(each.name()));
-      if (hidden.isEmpty() && each.runs() && status.slowest(each) == null) {
-        unknown.add(each.name() + " reports no metrics yet.");
+      boolean lacksMetrics = each.runs() && status.slowest(each) == null;
+      if (lacksMetrics && !each.unreadTopics().isEmpty()) {
+        each.unreadTopics().forEach(topic -> unknown.add(unread(status, each, topic)));
+      } else if (lacksMetrics && hidden.isEmpty()) {
+        String topic = each.isSink() ? each.flow().topic() : null;
+        unknown.add(
+            "%s reports no metrics%s yet."
+                .formatted(each.name(), topic == null ? "" : " for the topic " + topic));
       } else if (limits.needsAge() && lacksHeartbeat(status, each) && !status.showsSourceOf(each)) {
         unknown.add(
             each.name()
@@ -185,6 +191,18 @@ record Verdict(List<String> problems, List<String> unknown) {
             "To see how far worker %s is with %s, add its JMX address to --jmx."
                 .formatted(worker, String.join(", ", names))));
     return unknown;
+  }
+
+  /** This is no failure, because the log may be empty, or its source may run elsewhere. */
+  private static String unread(Status status, ConnectorStatus sink, String topic) {
+    String sentence = "%s has read nothing from the topic %s".formatted(sink.name(), topic);
+    List<String> written = status.writtenTopics(sink);
+    if (written.contains(topic)) {
+      return sentence + " yet.";
+    }
+    return sentence
+        + ", and no Picsou source there writes to it. Check its setting topics."
+        + (written.isEmpty() ? "" : " The sources write to " + String.join(", ", written) + ".");
   }
 
   private static boolean lacksHeartbeat(Status status, ConnectorStatus connector) {

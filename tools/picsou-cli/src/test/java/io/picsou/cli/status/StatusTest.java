@@ -35,7 +35,8 @@ class StatusTest {
         "RUNNING",
         List.of(new Task(0, "w0:8083", "RUNNING", null)),
         flow,
-        CommittedOffsets.UNKNOWN);
+        CommittedOffsets.UNKNOWN,
+        List.of());
   }
 
   private static Bean task(String connector) {
@@ -81,6 +82,26 @@ class StatusTest {
   private static List<String> problems(Map<String, Object> metrics) {
     Status status = new Status(List.of(SINK), List.of(sink(0, 9, metrics)), List.of());
     return Verdict.of(status, new Verdict.Limits(100, 60, 60)).problems();
+  }
+
+  private static List<String> unknown(ConnectorStatus sink, Bean... beans) {
+    Status status = new Status(List.of(sink), List.of(beans), List.of());
+    return Verdict.of(status, new Verdict.Limits(100, 60, 60)).unknown();
+  }
+
+  @Test
+  void aSinkWithoutMetricsIsNamedWithItsTopic() {
+    ConnectorStatus idle = SINK.withUnreadTopics(List.of("log"));
+
+    assertThat(unknown(idle, task("sink")))
+        .containsExactly(
+            "sink has read nothing from the topic log, and no Picsou source there writes to it."
+                + " Check its setting topics.");
+    assertThat(unknown(SINK, task("sink")))
+        .containsExactly("sink reports no metrics for the topic log yet.");
+    assertThat(unknown(idle, task("sink"), sink(0, 0, Map.of())))
+        .as("a sink with metrics has its partitions")
+        .isEmpty();
   }
 
   @Test
@@ -260,7 +281,8 @@ class StatusTest {
             "RUNNING",
             SINK.tasks(),
             SINK.flow(),
-            CommittedOffsets.UNKNOWN);
+            CommittedOffsets.UNKNOWN,
+            List.of());
     List<Bean> beans =
         List.of(
             sink(0, 9, Map.of("CopyAgeSeconds", 2.0)), sink(0, 9, Map.of("CopyAgeSeconds", 90.0)));
