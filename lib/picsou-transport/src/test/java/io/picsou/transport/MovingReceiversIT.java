@@ -9,13 +9,19 @@ import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
 import io.picsou.core.cluster.Replica;
 import io.picsou.core.cluster.Thresholds;
+import io.picsou.transport.endpoint.ReceiverEndpoint;
+import io.picsou.transport.endpoint.SenderEndpoint;
 import java.io.IOException;
 import java.net.ServerSocket;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /**
  * Checks that receivers without a fixed address are found when Connect moves them between workers.
@@ -80,6 +86,28 @@ class MovingReceiversIT {
                   .contains(
                       "receiver 2: not found at any address in picsou.receiving.places, which are"
                           + " 127.0.0.1:"));
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "true, 'the receiver uses TLS, but this end does not'",
+    "false, 'the receiver does not use TLS, but this end does'"
+  })
+  void namesTlsAtOnlyOneEnd(boolean atReceiver, String cause, @TempDir Path directory)
+      throws Exception {
+    Link link = link("tls");
+    EndpointOptions plaintext = options.withPlaces(List.of(range));
+    EndpointOptions tls =
+        plaintext.withTls(new TestCertificates(directory, "ca").of(atReceiver ? "r" : "s", 0));
+    try (ReceiverEndpoint receiver =
+            ReceiverEndpoint.open(link, 0, atReceiver ? tls : plaintext, 0);
+        SenderEndpoint sender = SenderEndpoint.open(link, 0, atReceiver ? plaintext : tls, 0)) {
+      String expected =
+          ("receiver 0: not found at any address in picsou.receiving.places. If it is at"
+                  + " 127.0.0.1:%s, TLS has failed: %s; give both ends the same picsou.secret")
+              .formatted(receiver.port(), cause);
+      await().untilAsserted(() -> assertThat(sender.status()).contains(expected));
     }
   }
 

@@ -40,6 +40,8 @@ final class Dialer implements PeerSession.Owner {
   /** The maximum number of addresses that an error message lists. */
   private static final int MAX_LISTED_ADDRESSES = 12;
 
+  private static final String NOT_FOUND = "not found at any address in ";
+
   private static final String TLS_REMEDY =
       "; give both ends the same picsou.secret, or certificates that they trust in picsou.ssl.* or"
           + " picsou.tls.*";
@@ -176,7 +178,7 @@ final class Dialer implements PeerSession.Owner {
     } else if (ended == session) {
       misdirected |= status.getCode() == Status.Code.NOT_FOUND;
       if (resolver != null && tlsFailure == null && TlsMismatch.isTlsFailure(status)) {
-        tlsFailure = "At %s, %s".formatted(destination, describeTlsFailure(status));
+        tlsFailure = "If it is at %s, %s".formatted(destination, describeTlsFailure(status));
       }
       attemptFailed(reason(status), isRefusal(status), nowNanos);
     }
@@ -268,13 +270,21 @@ final class Dialer implements PeerSession.Owner {
       roundFailure = reason;
     }
     if (rotation.isOver()) {
-      // The receiver whose TLS has failed may be the wanted one, or one of another link.
-      boolean addsCause = tlsFailure != null && !roundFailure.contains(TLS_REMEDY);
-      fail(addsCause ? roundFailure + ". " + tlsFailure : roundFailure, false, nowNanos);
+      fail(describeRound(), false, nowNanos);
     } else {
       close();
       dueNanos = nowNanos;
     }
+  }
+
+  /** The receiver whose TLS has failed may be the wanted one, or one of another link. */
+  private String describeRound() {
+    if (tlsFailure == null || roundFailure.contains(TLS_REMEDY)) {
+      return roundFailure;
+    }
+    // The list of addresses would hide the likely cause.
+    String failure = roundFailure.startsWith(NOT_FOUND) ? NOT_FOUND + addressesKey : roundFailure;
+    return failure + ". " + tlsFailure;
   }
 
   /** Reports the peer as disconnected, and schedules the next round after a backoff. */
@@ -319,7 +329,7 @@ final class Dialer implements PeerSession.Owner {
    */
   private String notFoundMessage(List<DialTarget> addresses) {
     int unlisted = Math.max(0, addresses.size() - MAX_LISTED_ADDRESSES);
-    return "not found at any address in "
+    return NOT_FOUND
         + addressesKey
         + ", which are "
         + addresses.stream()
