@@ -56,6 +56,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   private final Backoff backoff;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final MemberSelector selector;
+  private final EndpointFailures failures;
 
   /**
    * The response size that the deadline of a read allows for. It doubles after each timeout, so
@@ -77,6 +78,9 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
 
   /** Whether the last call has had a response. */
   private boolean hasContact;
+
+  /** How often the pending request may have reached etcd. A proxy's refusal does not count. */
+  private long deliveries;
 
   private boolean repeated;
   private ListenableFuture<?> pendingResponse;
@@ -113,6 +117,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
     this.timeout = Comparators.max(contactTimeout, timeout);
     this.backoff = EtcdMember.backoff(config);
     this.selector = new MemberSelector(config);
+    this.failures = new EndpointFailures(members.size());
   }
 
   /**
@@ -122,8 +127,8 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
    *
    * @param what describes the transaction in error messages
    * @throws UnansweredException if the timeout expires although no member has failed
-   * @throws RsmException if etcd rejects the request permanently, or, as a retriable exception, if
-   *     members keep failing
+   * @throws RsmException if etcd or the proxies of all endpoints reject the request permanently,
+   *     or, as a retriable exception, if members keep failing
    */
   @Override
   public TxnResponse call(String what, TxnRequest request) throws InterruptedException {
@@ -141,7 +146,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
             what,
             request,
             member ->
-                repeated
+                deliveries > 0
                     ? Futures.<TxnResponse>immediateFuture(null)
                     : member.kvAsync(request.getSerializedSize()).txn(request)));
   }
@@ -306,8 +311,13 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
         cancelPending();
         repeated = request.equals(pendingRequest);
         pendingRequest = request;
-        pendingBatch = repeated ? pendingBatch : null;
+        if (!repeated) {
+          pendingBatch = null;
+          deliveries = 0;
+          failures.clear();
+        }
         pendingResponse = send.apply(members.get(selector.current()));
+        deliveries++;
       }
       try {
         long waitNanos = Math.min(deadline.remainingNanos(), MemberSelector.POLL.toNanos());
@@ -352,6 +362,7 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   private void leaveHungMember() {
     cancelPending();
     pendingResponse = null;
+    failures.add(selector.current(), Status.UNAVAILABLE);
     members.get(selector.current()).reconnect(Status.UNAVAILABLE);
     selector.advance();
   }
@@ -374,14 +385,27 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   private void onFailure(String what, Status status) {
     EtcdMember member = members.get(selector.current());
     boolean loginHelps = authenticates && EtcdErrors.needsLogin(status);
-    if (EtcdErrors.isPermanent(status) && !loginHelps) {
-      onCompleted();
-      throw EtcdErrors.refused(what, "member " + member, status);
+    boolean isFromProxy = EtcdErrors.isRefusedByProxy(status);
+    boolean isFirstFailure = failures.at(selector.current()) == null;
+    failures.add(selector.current(), status);
+    if (EtcdErrors.isPermanent(status) && !loginHelps && !isFromProxy) {
+      throw refused(what, selector.current());
+    }
+    if (failures.tooLargeAt().isPresent() || failures.areAllRefusals()) {
+      throw refused(what, failures.tooLargeAt().orElse(selector.current()));
     }
     if (lastFailure == null) {
       LOG.info("etcd member {}: {}; retrying", member, EtcdErrors.text(status));
     }
     lastFailure = status;
+    if (isFromProxy) {
+      deliveries--;
+      // The first round needs no backoff, which would delay each split of a large request.
+      if (isFirstFailure) {
+        selector.advance();
+        return;
+      }
+    }
     if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
       responseAllowanceBytes =
           Math.min(
@@ -396,6 +420,12 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
     if (!loginHelps) {
       selector.advance();
     }
+  }
+
+  /** Ends the pending request with its last failure at an endpoint. */
+  private RsmException refused(String what, int endpoint) {
+    onCompleted();
+    return EtcdErrors.refused(what, "member " + members.get(endpoint), failures.at(endpoint));
   }
 
   private RsmException unanswered(String what) {

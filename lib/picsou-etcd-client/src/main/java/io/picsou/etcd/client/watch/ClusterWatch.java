@@ -2,6 +2,7 @@ package io.picsou.etcd.client.watch;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RangeRequest;
+import io.grpc.Status;
 import io.picsou.common.Backoff;
 import io.picsou.common.Timer;
 import io.picsou.etcd.client.EtcdCaller;
@@ -9,6 +10,8 @@ import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.LastRevision;
 import io.picsou.etcd.client.RevisionEvents;
 import io.picsou.etcd.client.RevisionWatch;
+import io.picsou.etcd.client.connection.EndpointFailures;
+import io.picsou.etcd.client.connection.EtcdErrors;
 import io.picsou.etcd.client.connection.EtcdMember;
 import io.picsou.etcd.client.connection.HistoryUnavailableException;
 import io.picsou.etcd.client.connection.MemberSelector;
@@ -42,6 +45,7 @@ public final class ClusterWatch implements RevisionWatch {
   private final Backoff backoff;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final MemberSelector selector;
+  private final EndpointFailures failures;
   private volatile String outage;
 
   /**
@@ -58,6 +62,7 @@ public final class ClusterWatch implements RevisionWatch {
     this.probes = connections.stream().map(QuorumProbe::new).toList();
     this.backoff = EtcdMember.backoff(config);
     this.selector = new MemberSelector(config);
+    this.failures = new EndpointFailures(members.size());
   }
 
   /** Returns whether the user of a client may watch all keys. */
@@ -79,11 +84,17 @@ public final class ClusterWatch implements RevisionWatch {
       if (revisions != null || members.get(selector.current()).outage() == null) {
         outage = null;
         backoff.succeeded();
+        failures.clear();
       }
       return revisions;
     } catch (RsmException e) {
+      Status status = Status.fromThrowable(e);
+      failures.add(selector.current(), status);
       if (!e.retriable()) {
-        throw e;
+        if (!EtcdErrors.isRefusedByProxy(status) || failures.areAllRefusals()) {
+          throw e;
+        }
+        members.get(selector.current()).reset();
       }
       LOG.info("{}; trying the next member", e.getMessage());
       outage = e.getMessage();

@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.picsou.common.Backoff;
 import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.etcd.client.connection.EndpointFailures;
 import io.picsou.etcd.client.connection.EtcdErrors;
 import io.picsou.etcd.client.connection.EtcdMember;
 import io.picsou.etcd.client.connection.MemberSelector;
@@ -57,6 +58,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
   private final Backoff backoff;
   private volatile long lastResponseNanos = System.nanoTime();
   private final MemberSelector selector;
+  private final EndpointFailures failures;
 
   /** The generation of the current member when the last request was sent. */
   private long generation;
@@ -95,6 +97,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
     this.previousValues = previousValues;
     this.backoff = EtcdMember.backoff(config);
     this.selector = new MemberSelector(config);
+    this.failures = new EndpointFailures(members.size());
   }
 
   /** Returns when a watch last responded, on the scale of {@link System#nanoTime}. */
@@ -211,6 +214,7 @@ public final class MemberConnection implements Connection, AutoCloseable {
       throw signal.end().asRuntimeException();
     }
     resetSilence();
+    failures.clear();
     WatchResponse response = signal.response();
     if (!response.getCanceled() && !response.getCreated()) {
       lastResponseNanos = System.nanoTime();
@@ -282,8 +286,12 @@ public final class MemberConnection implements Connection, AutoCloseable {
     EtcdMember member = members.get(selector.current()).member();
     boolean tooLarge = EtcdErrors.contains(failure, "exceeds maximum size");
     boolean futureRevision = EtcdErrors.isLost(failure);
-    if ((tooLarge || (EtcdErrors.isPermanent(failure) && !futureRevision))
-        && ++refusals >= MAX_REFUSALS) {
+    failures.add(selector.current(), failure);
+    boolean isPermanent =
+        EtcdErrors.isRefusedByProxy(failure)
+            ? failures.areAllRefusals()
+            : EtcdErrors.isPermanent(failure) && !futureRevision;
+    if ((tooLarge || isPermanent) && ++refusals >= MAX_REFUSALS) {
       throw refused(member, failure, tooLarge);
     }
     if (!failureLogged) {

@@ -1,10 +1,12 @@
 package io.picsou.etcd.client.connection;
 
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 import io.etcd.jetcd.api.RangeRequest;
 import io.etcd.jetcd.api.RangeResponse;
+import io.etcd.jetcd.api.TxnRequest;
 import io.grpc.Status;
 import io.grpc.internal.GrpcUtil;
 import io.picsou.etcd.client.EtcdConfig;
@@ -16,6 +18,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,11 +45,86 @@ class HttpProxyTest {
         });
   }
 
-  private static KvClient client(FakeMember member) {
+  /** Returns a member that fails all reads and transactions. */
+  private static FakeMember failing(int status) throws Exception {
+    Status failure = GrpcUtil.httpStatusToGrpcStatus(status);
+    return new FakeMember(
+        observer -> observer.onError(failure.asException()),
+        (request, observer) -> observer.onError(failure.asException()));
+  }
+
+  private static KvClient client(FakeMember... members) {
+    String endpoints = Stream.of(members).map(FakeMember::endpoint).collect(joining(","));
     return new KvClient(
-        EtcdConfig.of(
-            Map.of(EtcdConfig.ENDPOINTS, member.endpoint(), EtcdConfig.RETRY_BACKOFF, "1")),
+        EtcdConfig.of(Map.of(EtcdConfig.ENDPOINTS, endpoints, EtcdConfig.RETRY_BACKOFF, "1")),
         Duration.ofSeconds(30));
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {403, 404, 413})
+  void anotherEndpointServesWhatOneProxyRefuses(int status) throws Exception {
+    try (FakeMember refusing = failing(status);
+        FakeMember member = serving(1, 0);
+        KvClient client = client(refusing, member)) {
+      client.range("reading", READ);
+      client.range("reading", READ);
+
+      assertThat(refusing.asked).hasValue(1);
+      assertThat(member.asked).hasValue(2);
+    }
+  }
+
+  @Test
+  void aRefusalIsNotFinalWhileAnotherEndpointIsUnavailable() throws Exception {
+    try (FakeMember refusing = failing(403);
+        FakeMember recovering = serving(3, 503);
+        KvClient client = client(refusing, recovering)) {
+      client.range("reading", READ);
+
+      assertThat(recovering.asked).hasValue(3);
+    }
+  }
+
+  @Test
+  void aRequestFailsWhenAllEndpointsHaveRefusedIt() throws Exception {
+    try (FakeMember first = failing(403);
+        FakeMember second = failing(404);
+        KvClient client = client(first, second)) {
+      assertThatExceptionOfType(RsmException.class)
+          .isThrownBy(() -> client.range("reading", READ))
+          .matches(e -> !e.retriable());
+      assertThatExceptionOfType(RsmException.class)
+          .as("a refused transaction has not reached etcd, so it can be sent again")
+          .isThrownBy(() -> client.callOnce("writing", TxnRequest.getDefaultInstance()))
+          .matches(e -> !e.retriable());
+
+      assertThat(first.asked).hasValue(2);
+      assertThat(second.asked).hasValue(2);
+    }
+  }
+
+  @Test
+  void aTransactionThatMayHaveArrivedIsSentOnlyOnce() throws Exception {
+    try (FakeMember refusing = failing(403);
+        FakeMember uncertain = failing(504);
+        KvClient client = client(refusing, uncertain)) {
+      assertThat(client.callOnce("writing", TxnRequest.getDefaultInstance())).isEmpty();
+
+      assertThat(refusing.asked).hasValue(1);
+      assertThat(uncertain.asked).hasValue(1);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(ints = {403, 503})
+  void aLargeRequestCanBeSplitIfNoOtherEndpointTakesIt(int other) throws Exception {
+    try (FakeMember limited = failing(413);
+        FakeMember second = failing(other);
+        KvClient client = client(limited, second)) {
+      assertThatExceptionOfType(RsmException.class)
+          .isThrownBy(() -> client.range("reading", READ))
+          .matches(e -> !e.retriable() && EtcdErrors.exceedsLimit(Status.fromThrowable(e)));
+    }
   }
 
   @ParameterizedTest
