@@ -14,6 +14,7 @@ import io.picsou.cli.status.StatusCommand;
 import io.picsou.common.connect.PluginVersion;
 import java.io.PrintWriter;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.ServiceLoader;
 import java.util.Set;
@@ -101,8 +102,9 @@ public final class Picsou {
         ServiceLoader.load(MoreCommands.class).stream().map(ServiceLoader.Provider::get).toList();
     List<Class<?>> commands = new ArrayList<>(COMMANDS);
     modules.forEach(module -> commands.addAll(module.commands()));
+    commands.sort(Comparator.comparing(Picsou::name, CommandGroups.ORDER));
     String first = arguments.isEmpty() ? "" : arguments.get(0);
-    Predicate<Class<?>> isNamed = each -> each.getAnnotation(Command.class).name().equals(first);
+    Predicate<Class<?>> isNamed = each -> name(each).equals(first);
     if (commands.stream().anyMatch(isNamed)) {
       commands.removeIf(isNamed.negate());
     }
@@ -113,6 +115,7 @@ public final class Picsou {
     if (!onlyLists) {
       modules.forEach(module -> module.addSubcommands(all.getSubcommands()));
     }
+    CommandGroups.install(all);
     return all.setExecutionStrategy(
             parsed -> {
               picsou.setUpLogging();
@@ -120,6 +123,10 @@ public final class Picsou {
               return new CommandLine.RunLast().execute(parsed);
             })
         .setExecutionExceptionHandler(new ErrorReport());
+  }
+
+  private static String name(Class<?> command) {
+    return command.getAnnotation(Command.class).name();
   }
 
   /** Returns what the list of commands shows of one. */
