@@ -1,8 +1,5 @@
 package io.picsou.cli.status;
 
-import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.picsou.cli.status.ConnectorStatus.Flow;
 import io.picsou.standby.pair.rest.ConnectClient;
 import io.picsou.standby.pair.rest.ConnectClient.Request;
@@ -15,6 +12,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
@@ -25,7 +23,6 @@ import java.util.stream.Stream;
 /** Reads the status of Picsou's connectors from a Connect cluster. */
 final class ConnectorReader {
   private static final int PARALLEL_REQUESTS = 16;
-  private static final ObjectMapper JSON = new ObjectMapper();
 
   private final ConnectClient client;
 
@@ -113,17 +110,16 @@ final class ConnectorReader {
     if (setting.isBlank() || setting.contains("${")) {
       return List.of();
     }
-    JsonNode active;
+    Optional<List<String>> active;
     try {
       Request request = Request.get(ConnectClient.connectorPath(sink.name()) + "/topics");
-      active = JSON.readTree(client.send(request).body()).path(sink.name()).path("topics");
-    } catch (UnreachableException | JsonProcessingException e) {
+      active = client.send(request).activeTopics(sink.name());
+    } catch (UnreachableException e) {
       return List.of();
     }
     return Stream.of(setting.split(","))
         .map(String::strip)
-        .filter(topic -> active.isArray() && !topic.isEmpty())
-        .filter(topic -> active.valueStream().noneMatch(each -> each.asText().equals(topic)))
+        .filter(topic -> !topic.isEmpty() && active.isPresent() && !active.get().contains(topic))
         .toList();
   }
 

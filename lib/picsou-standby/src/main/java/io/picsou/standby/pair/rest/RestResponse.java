@@ -141,6 +141,11 @@ public record RestResponse(int status, String body) {
         .map(all -> all.stream().filter(each -> each.offset() != null).toList());
   }
 
+  /** Returns the topics that a connector has used, or nothing if the body has no such list. */
+  public Optional<List<String>> activeTopics(String connector) {
+    return list(json().path(connector).path("topics"), JsonNode::asText);
+  }
+
   /** Returns null for anything but an object. */
   private static Map<String, Object> fields(JsonNode node) {
     return node.isObject()
