@@ -2,6 +2,7 @@ package io.picsou.cli.connect;
 
 import io.picsou.cli.failover.RescueOptions;
 import io.picsou.etcd.replication.records.Scope;
+import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.standby.failover.Executor;
 import io.picsou.standby.pair.check.SplitCheck;
 import io.picsou.standby.pair.control.LogCatchUp;
@@ -14,6 +15,7 @@ import io.picsou.standby.pair.model.ProgressOutput;
 import io.picsou.standby.planner.Request;
 import io.picsou.standby.planner.Request.Consent;
 import io.picsou.standby.planner.Request.Trigger;
+import java.util.List;
 import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ExitCode;
@@ -40,8 +42,7 @@ final class StartCommand implements Callable<Integer> {
       names = "--replace",
       description =
           "Make a new copy, even if TO is a standby already. Keys of TO that differ from FROM are"
-              + " saved to a rescue file, and then overwritten. For log files: remove the link, and"
-              + " read the log again from its oldest file. An existing copy is never overwritten.")
+              + " saved to a rescue file, and then overwritten.")
   private boolean replace;
 
   @Option(
@@ -58,6 +59,12 @@ final class StartCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     PairLink wanted = arguments.link(false);
+    if (wanted.pair().kind() == PairKind.FILES && (replace || discardedEpoch != 0)) {
+      throw new InvalidConfigurationException(
+          List.of(
+              "No option overwrites the copy of a log file. To begin a new link, first run: picsou connect stop %s --remove"
+                  .formatted(wanted.pair().argument())));
+    }
 
     try (ProgressOutput out = options.begin();
         PairSession session = options.open(wanted.pair(), out, null, rescue.dryRun())) {
@@ -99,7 +106,7 @@ final class StartCommand implements Callable<Integer> {
       throws InterruptedException {
     LogConnectors link = new LogConnectors(session, files);
     out.beginStep("checking the workers");
-    boolean hasChanged = link.start(replace, rescue.dryRun());
+    boolean hasChanged = link.start(rescue.dryRun());
     if (!rescue.dryRun()) {
       session.say(new LogCatchUp(session, link, out).await(hasChanged).lag());
     }

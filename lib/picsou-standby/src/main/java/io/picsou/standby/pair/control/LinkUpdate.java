@@ -13,6 +13,7 @@ import io.picsou.standby.pair.check.TopicCheck;
 import io.picsou.standby.pair.check.TopicReplication;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.ConnectorType;
+import io.picsou.standby.pair.model.LogAndCopy;
 import io.picsou.standby.pair.model.PairKind;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.PairSide;
@@ -269,8 +270,9 @@ final class LinkUpdate {
 
   static String newCopy(PairLink link) {
     if (link.pair().kind() == PairKind.FILES) {
-      return "begin a new link with: picsou connect start %s --replace"
-          .formatted(link.pair().argument());
+      return ("run picsou connect stop %s --remove, and start a new link. That needs a new %s if the"
+              + " log has lost its first entries, or if the copy gets another form.")
+          .formatted(link.pair().argument(), LogAndCopy.COPY_PATH);
     }
     return "make a new copy with: picsou connect start %s %s %s --replace"
         .formatted(link.pair().argument(), link.from().name(), link.to().name());

@@ -23,6 +23,9 @@ public final class LogCatchUp {
    */
   private static final Duration PROBATION = Duration.ofSeconds(7);
 
+  /** Until then, the progress does not mention a hop that does not work yet. */
+  private static final Duration NORMAL_START = Duration.ofSeconds(15);
+
   /** With fewer unread bytes, the readers count as having reached the end of a growing log. */
   private static final long BACKLOG_BYTES = 1 << 20;
 
@@ -83,10 +86,19 @@ public final class LogCatchUp {
                           ? "The copy does not grow. " + status.lag()
                           : String.join(System.lineSeparator(), problems)));
         }
-        waiting.set("the copy. " + (problems.isEmpty() ? status.lag() : problems.get(0)));
+        waiting.set(subject(status, problems, stall.elapsed()));
         Time.SYSTEM.sleep(POLL_INTERVAL);
       }
     }
+  }
+
+  private static String subject(LogStatus status, List<String> problems, Duration idle) {
+    if (problems.isEmpty()) {
+      return status.entriesBehind() + status.unreadBytes() > 0
+          ? "the copy. " + status.lag()
+          : "the tasks to settle";
+    }
+    return idle.compareTo(NORMAL_START) < 0 ? "the tasks to start" : "the copy. " + problems.get(0);
   }
 
   /** A backlog that grows never ends, so the target is then fixed too. */

@@ -86,35 +86,34 @@ public final class LogConnectors {
   /**
    * Makes the four connectors run with the settings of the pair file.
    *
-   * @param replace whether to remove an existing link first
    * @return whether that has taken any change
    */
-  public boolean start(boolean replace, boolean dryRun) throws InterruptedException {
+  public boolean start(boolean dryRun) throws InterruptedException {
+    return start(dryRun, /* validates= */ true);
+  }
+
+  /**
+   * @param validates whether to run the checks of {@code picsou connect check} too
+   */
+  boolean start(boolean dryRun, boolean validates) throws InterruptedException {
     List<String> outages = new ArrayList<>();
-    List<PairConnectors> sides = find(outages);
+    Map<ConnectorRole, RegisteredConnector> found = merged(find(outages));
     if (!outages.isEmpty()) {
       throw RsmException.fatal(String.join(" ", outages));
     }
-    PairLink link = files.newLink();
-    Map<ConnectorRole, RegisteredConnector> found = replace ? Map.of() : merged(sides);
-    link = existing(link, found);
+    PairLink link = existing(files.newLink(), found);
     LinkUpdate update = plan(link, found);
     update.check(/* validates= */ false);
     workers.refuseTakenResources(link);
-    workers.validate(link);
+    if (validates) {
+      workers.validate(link);
+    }
     if (dryRun) {
-      describe(link, found, replace && !sides.isEmpty());
+      describe(link, found);
       update.describe();
       return false;
     }
-    if (replace) {
-      Removal removal = new Removal(session);
-      for (PairConnectors side : sides) {
-        removal.remove(side);
-      }
-      removal.listLeftovers();
-    }
-    link = register(link, found, replace);
+    link = register(link, found);
     workers.chooseLogins(link);
     Map<ConnectorRole, RegisteredConnector> registered = workers.find(link);
     if (!update.wasPlannedFor(registered)) {
@@ -149,11 +148,7 @@ public final class LogConnectors {
     return LinkUpdate.plan(workers, link, all);
   }
 
-  private void describe(
-      PairLink link, Map<ConnectorRole, RegisteredConnector> found, boolean removes) {
-    if (removes) {
-      session.say("Would remove the connectors and their offsets.");
-    }
+  private void describe(PairLink link, Map<ConnectorRole, RegisteredConnector> found) {
     for (ConnectorRole role : ConnectorRole.values()) {
       if (!found.containsKey(role) || !found.get(role).runsAllTasks()) {
         session.say("Would start %s at %s.".formatted(link.name(role), link.sideOf(role)));
@@ -165,14 +160,10 @@ public final class LogConnectors {
    * Registers the missing connectors, and returns their link. The reader comes first, because
    * Connect shows offsets only for a connector that exists.
    */
-  private PairLink register(
-      PairLink planned, Map<ConnectorRole, RegisteredConnector> found, boolean isNew)
+  private PairLink register(PairLink planned, Map<ConnectorRole, RegisteredConnector> found)
       throws InterruptedException {
     if (!found.containsKey(READER)) {
       workers.register(planned, READER);
-    }
-    if (isNew) {
-      workers.deleteOffsets(planned, READER);
     }
     PairLink link = found.keySet().stream().allMatch(READER::equals) ? ofOffsets(planned) : planned;
     for (ConnectorRole role : ConnectorRole.values()) {

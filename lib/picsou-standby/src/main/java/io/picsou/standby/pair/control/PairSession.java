@@ -40,6 +40,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.apache.kafka.common.config.ConfigException;
 
@@ -76,13 +77,22 @@ public final class PairSession implements Operator, AutoCloseable {
    */
   public PairSession(
       Pair pair, RestSecurity login, ProgressOutput out, Duration timeout, PairSide lost) {
+    this(pair, side -> new ConnectCluster(side, login, out), out, timeout, lost);
+  }
+
+  PairSession(
+      Pair pair,
+      Function<PairSide, ConnectCluster> workersOf,
+      ProgressOutput out,
+      Duration timeout,
+      PairSide lost) {
     this.pair = pair;
     this.out = out;
     this.timeout = timeout;
     this.lost = lost;
     Map<PairSide, ConnectCluster> connect = new HashMap<>();
     for (PairSide side : pair.sides()) {
-      ConnectCluster cluster = new ConnectCluster(side, login, out);
+      ConnectCluster cluster = workersOf.apply(side);
       cluster.retryFor(timeout, !isLost(side));
       cluster.limitTo(isLost(side) ? ConnectCluster.OPTIONAL_TIMEOUT : null);
       cluster.watch(connectorNames(side));

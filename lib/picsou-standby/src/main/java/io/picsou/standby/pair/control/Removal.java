@@ -63,7 +63,7 @@ public final class Removal {
     } else if (link.type(role) == ConnectorType.FILE_SINK) {
       leftovers.add(
           at
-              + "the copy %s, with its checkpoint and its lock file"
+              + "the copy %s, with its checkpoint and its lock file. A new link continues it only if the log still has its first entry"
                   .formatted(connector.setting(FileConfig.PATH)));
     } else if (link.type(role) == ConnectorType.ETCD_SINK) {
       leftovers.add(at + "the replicated keys, and at both sides the keys under picsou/");

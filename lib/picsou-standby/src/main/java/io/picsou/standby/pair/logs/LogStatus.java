@@ -92,6 +92,11 @@ public record LogStatus(LinkView view) {
    * if no cause is known.
    */
   public List<String> problems() {
+    if (view.connectors().values().stream().allMatch(RegisteredConnector::isStopped)) {
+      return List.of(
+          "The link is %s. %s"
+              .formatted(view.connectors().isEmpty() ? "not registered" : "stopped", start()));
+    }
     List<String> problems = new ArrayList<>(LinkView.otherPaths(link(), view.connectors()));
     HOPS.forEach(role -> ofConnector(role).ifPresent(problems::add));
     problems.addAll(reportedFaults());
@@ -114,11 +119,10 @@ public record LogStatus(LinkView view) {
 
   private Optional<String> ofConnector(ConnectorRole role) {
     RegisteredConnector connector = view.connectors().get(role);
-    String start = "Run picsou connect start " + link().pair().argument();
     if (connector == null || connector.isStopped()) {
       return Optional.of(
-          "%s is %s. %s."
-              .formatted(name(role), connector == null ? "not registered" : "stopped", start));
+          "%s is %s. %s"
+              .formatted(name(role), connector == null ? "not registered" : "stopped", start()));
     }
     if (!connector.failures().isEmpty()) {
       return Optional.of(connector.failures().get(0));
@@ -128,13 +132,13 @@ public record LogStatus(LinkView view) {
         && source != null
         && !connector.setting("topics").equals(source.setting("topic"))) {
       return Optional.of(
-          "%s reads the topic %s, but %s writes %s. %s."
+          "%s reads the topic %s, but %s writes %s. %s"
               .formatted(
                   name(role),
                   connector.setting("topics"),
                   source.name(),
                   source.setting("topic"),
-                  start));
+                  start()));
     }
     if (connector.tasks().isEmpty()) {
       return Optional.of(name(role) + " has no task.");
@@ -219,6 +223,10 @@ public record LogStatus(LinkView view) {
       }
     }
     return Optional.empty();
+  }
+
+  private String start() {
+    return "Run: picsou connect start " + link().pair().argument();
   }
 
   private String name(ConnectorRole role) {

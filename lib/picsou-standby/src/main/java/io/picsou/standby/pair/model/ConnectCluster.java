@@ -711,8 +711,8 @@ public final class ConnectCluster {
               ? "the leader of the workers of " + side.name()
               : "the workers of %s: %s".formatted(side.name(), request);
       try (ProgressOutput.Waiting wait = out.beginWait()) {
-        // The list is polled during longer waits, whose own subject says more.
-        if (!request.path().startsWith("/connectors?")) {
+        // These are polled during longer waits, whose own subject says more.
+        if (!request.path().startsWith("/connectors?") && !request.path().endsWith("/validate")) {
           wait.set(subject);
         }
         return client.retry(
