@@ -44,7 +44,7 @@ request() {
   openssl req "${new_key[@]}" -subj "/CN=$1" -keyout "$1.key" -out "$1.csr"
 }
 
-# A link's certificate names one replica per etcd member.
+# A link's certificate names each replica of its side: the members of etcd, or the copies of a log file.
 authority ca trust.p12
 for side in a b; do
   request $side "subjectAltName=URI:picsou://$side/0,URI:picsou://$side/1,URI:picsou://$side/2"

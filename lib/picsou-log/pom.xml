@@ -24,7 +24,7 @@
     <dependency>
       <groupId>io.picsou</groupId>
       <artifactId>picsou-common</artifactId>
-      <!-- Only ServerSettings needs it, whose callers have it. Other users do not inherit gRPC. -->
+      <!-- Only the settings and the digests need it, whose callers have it. Other users do not inherit gRPC. -->
       <optional>true</optional>
     </dependency>
     <dependency>

@@ -171,6 +171,7 @@ class DocsTest {
       strings = {
         "production/worker.properties",
         "compose/worker.properties",
+        "quick-start/worker.properties",
         "kubernetes/connect-a.yaml",
         "kubernetes/connect-b.yaml"
       })
@@ -178,12 +179,11 @@ class DocsTest {
     assertThat(allowlist("examples/" + example)).isEqualTo(allowlist("docs/connect-clusters.md"));
   }
 
-  @ParameterizedTest
-  @CsvSource({"quick-start, examples/quick-start/worker.properties", "., docs/connect-clusters.md"})
-  void allowlistsAdmitTheOverridesOfTheExamples(String folder, String list) throws IOException {
+  @Test
+  void theAllowlistAdmitsTheOverridesOfTheExamples() throws IOException {
     List<String> overrides = new ArrayList<>();
     for (Path file : files(".*\\.(json|yaml|properties)")) {
-      if (file.startsWith(ROOT.resolve("examples").resolve(folder).normalize())) {
+      if (file.startsWith(ROOT.resolve("examples"))) {
         Pattern.compile("(?:producer|consumer|admin)\\.override\\.([\\w.]+)")
             .matcher(Files.readString(file))
             .results()
@@ -191,7 +191,7 @@ class DocsTest {
       }
     }
 
-    assertThat(overrides).isNotEmpty().isSubsetOf(allowlist(list));
+    assertThat(overrides).isNotEmpty().isSubsetOf(allowlist("docs/connect-clusters.md"));
   }
 
   private static List<String> allowlist(String file) throws IOException {
@@ -203,11 +203,17 @@ class DocsTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"file/1-reader", "etcd/1-reader", "etcd/4-writer"})
+  @ValueSource(
+      strings = {
+        "pair.properties",
+        "file/1-reader.json",
+        "etcd/1-reader.json",
+        "etcd/4-writer.json"
+      })
   void theQuickStartShowsTheShippedFiles(String name) throws IOException {
-    String file = Files.readString(ROOT.resolve("examples/quick-start/" + name + ".json"));
+    String file = Files.readString(ROOT.resolve("examples/quick-start/" + name));
 
-    assertThat(ROOT.resolve("docs/quick-start.md")).content().contains("```json\n" + file + "```");
+    assertThat(ROOT.resolve("docs/quick-start.md")).content().contains("\n" + file + "```");
   }
 
   @Test

@@ -4,6 +4,7 @@ import static io.picsou.it.release.Terminal.blocks;
 import static io.picsou.it.release.Terminal.quote;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.cli.Picsou;
 import io.picsou.common.local.LocalPorts;
 import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.it.fixtures.KafkaJvm;
@@ -12,6 +13,7 @@ import io.picsou.it.fixtures.TestFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -169,6 +171,19 @@ class QuickStartIT {
         Files.writeString(copy, adapt(Files.readString(example)));
       }
     }
+    Files.writeString(
+        home.resolve("examples/quick-start/pair.properties"),
+        adapt("b.picsou.receiving.places=localhost:7100-7109\n"),
+        StandardOpenOption.APPEND);
+    Path command = home.resolve("picsou");
+    Files.writeString(
+        command,
+        "#!/bin/sh%nexec %s -XX:TieredStopAtLevel=1 -cp %s %s \"$@\"%n"
+            .formatted(
+                quote(Path.of(System.getProperty("java.home"), "bin", "java")),
+                quote(Path.of(System.getProperty("java.class.path"))),
+                Picsou.class.getName()));
+    assertThat(command.toFile().setExecutable(true)).isTrue();
   }
 
   /** Maven provides Kafka's jars, but not the script that starts a worker. */

@@ -36,7 +36,8 @@ public final class FileSinkTask extends ApplierSinkTask {
   MetricRegistration offerInspection(Map<String, String> props, int replica) {
     FileConfig copy = file;
     DigestService.Files files = () -> copy.snapshot(FileOffset.after(0), Map.of());
-    return DigestService.open(props, replica, files, taskMetrics::durable)::close;
+    LongSupplier written = () -> Math.max(taskMetrics.durable(), copy.checkpointedEntry());
+    return DigestService.open(props, replica, files, written)::close;
   }
 
   private final class FileTarget implements SinkTarget {

@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 /**
  * The state of one replica's file in a comparison. Immutable.
  *
- * @param written the last entry that the task had made durable in a copy, and 0 for a log
+ * @param written the last entry that the task had read from a log, or made durable in a copy
  * @param extent null until the file has been read
  * @param hashes the {@link PrefixHash} after each entry of the last answered question
  * @param error why the file cannot be compared, or an empty string

@@ -52,7 +52,7 @@ public final class DigestService implements AutoCloseable {
    * Answers for a replica until the result is closed.
    *
    * @param settings those of its task
-   * @param written supplies the last entry that is durable in a copy, or 0 for a log
+   * @param written supplies the last entry that was read from a log, or is durable in a copy
    */
   public static DigestService open(
       Map<String, String> settings, int replica, Files files, LongSupplier written) {

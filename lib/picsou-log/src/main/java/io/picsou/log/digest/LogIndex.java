@@ -111,7 +111,10 @@ public final class LogIndex implements Closeable {
 
   private void addIfDistant(Mark mark) {
     Mark previous = marks.get(marks.size() - 1);
-    if (mark.part() == previous.part() && mark.position() - previous.position() < markBytes) {
+    // Every comparison looks up the first entry, whose file is the next one to be deleted.
+    if (marks.size() > 1
+        && mark.part() == previous.part()
+        && mark.position() - previous.position() < markBytes) {
       return;
     }
     marks.add(mark);

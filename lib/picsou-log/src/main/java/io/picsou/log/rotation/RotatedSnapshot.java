@@ -39,6 +39,9 @@ public final class RotatedSnapshot {
     while (true) {
       try {
         Listing listing = directory.list();
+        if (listing.last() < 0) {
+          throw new IOException("it has no files");
+        }
         return open(
             listing, new StartFinder(directory, offset, fields).findOffset(listing), offset);
       } catch (ContinuityException.Pending e) {

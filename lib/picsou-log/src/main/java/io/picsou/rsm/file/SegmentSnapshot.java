@@ -6,6 +6,7 @@ import io.picsou.log.digest.LogSnapshot.Anchor;
 import io.picsou.log.digest.LogSnapshot.Part;
 import java.io.IOException;
 import java.io.InputStream;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -25,10 +26,10 @@ final class SegmentSnapshot {
     List<Part> parts = new ArrayList<>();
     if (Files.isDirectory(log)) {
       for (long base : bases(log)) {
-        addIfPresent(Segments.file(log, base), base, parts);
+        addIfPresent(Segments.file(log, base), base, format, parts);
       }
     } else {
-      addIfPresent(log, 1, parts);
+      addIfPresent(log, 1, format, parts);
     }
     return new LogSnapshot(parts, format == FileFormat.LINES, () -> {});
   }
@@ -45,22 +46,38 @@ final class SegmentSnapshot {
     }
   }
 
-  private static void addIfPresent(Path file, long base, List<Part> parts) throws IOException {
-    Path compressed = file.resolveSibling(file.getFileName() + GZIP);
-    boolean isPlain =
-        Files.exists(file) || Segments.baseOf(file.getFileName().toString()).isEmpty();
+  private static void addIfPresent(Path file, long base, FileFormat format, List<Part> parts)
+      throws IOException {
     try {
-      long bytes = Files.size(isPlain ? file : compressed);
+      Path stored = stored(file);
+      long bytes = Files.size(stored);
+      long limit = stored.equals(file) ? bytes : Long.MAX_VALUE;
       parts.add(
           new Part(
-              file.toString(),
-              () -> isPlain ? Files.newInputStream(file) : decompress(compressed),
-              bytes,
-              isPlain ? bytes : Long.MAX_VALUE,
-              new Anchor(base - 1, 0)));
+              file.toString(), () -> open(file, format), bytes, limit, new Anchor(base - 1, 0)));
     } catch (NoSuchFileException e) {
       parts.clear(); // Segments are deleted oldest first, so the earlier ones are gone too.
     }
+  }
+
+  /** Returns the name that a file has now. A user may compress a segment at any time. */
+  private static Path stored(Path file) {
+    return Files.exists(file) || Segments.baseOf(file.getFileName().toString()).isEmpty()
+        ? file
+        : file.resolveSibling(file.getFileName() + GZIP);
+  }
+
+  private static InputStream open(Path file, FileFormat format) throws IOException {
+    Path stored = stored(file);
+    if (!stored.equals(file)) {
+      return decompress(stored);
+    }
+    if (format == FileFormat.RECORDS) {
+      try (FileChannel channel = FileChannel.open(file)) {
+        LogHeader.isComplete(channel, file); // It throws if the header is damaged.
+      }
+    }
+    return Files.newInputStream(file);
   }
 
   private static InputStream decompress(Path file) throws IOException {

@@ -17,7 +17,6 @@ import java.io.IOException;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.Callable;
@@ -43,16 +42,18 @@ record LogCommands(LogAndCopy files, RestSecurity login, Duration timeout, Print
 
   /** Prints the lag or the problems, and returns the exit code. */
   int status(long maxAgeSeconds, boolean json) throws IOException, InterruptedException {
-    Map<String, Callable<List<LinkView>>> queries = new LinkedHashMap<>();
-    for (PairSide side : List.of(files.from(), files.to())) {
-      queries.put("The Connect cluster of " + side, () -> List.of(observe(side)));
-    }
     ParallelQuery query = new ParallelQuery(timeout);
-    LinkView view = LinkView.of(files.newLink(), query.run(queries));
+    List<LinkView> sides = new ArrayList<>();
+    // The copies come first, so that no true one is ahead of the log.
+    for (PairSide side : List.of(files.to(), files.from())) {
+      Callable<List<LinkView>> question = () -> List.of(observe(side));
+      sides.addAll(query.run(Map.of("The Connect cluster of " + side, question)));
+    }
+    LinkView view = LinkView.of(files.newLink(), sides);
     LogStatus status = new LogStatus(view);
     List<String> problems = new ArrayList<>(query.unreachable());
     if (problems.isEmpty()) {
-      LinkView.ownLink(view.link(), view.connectors());
+      LinkView.requireOwn(view.link(), view.connectors());
       problems.addAll(status.problems());
     }
     Report report =
@@ -76,7 +77,7 @@ record LogCommands(LogAndCopy files, RestSecurity login, Duration timeout, Print
     return problems.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 
-  /** Each side needs its own session, because they are asked concurrently. */
+  /** Each side needs its own session, because a request that has timed out may still use one. */
   private LinkView observe(PairSide side) throws InterruptedException {
     try (PairSession session = open(ProgressOutput.silent())) {
       return new LogConnectors(session, files).observe(side);
@@ -92,9 +93,7 @@ record LogCommands(LogAndCopy files, RestSecurity login, Duration timeout, Print
           new LogVerifier(view, session.workers()::at, progress, timeout).run();
       progress.close();
       print(report.lines());
-      if (!report.isProven()) {
-        print(new LogStatus(view).problems());
-      }
+      print(new LogStatus(view).problems());
       return report.isProven() ? ExitCode.OK : ExitCode.SOFTWARE;
     }
   }

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
@@ -76,9 +77,15 @@ public final class LinkEndsCheck {
       Map<ConnectorRole, Map<String, String>> after) {
     LinkEndsCheck old = new LinkEndsCheck(link, before::get);
     LinkEndsCheck changed = new LinkEndsCheck(link, after::get);
+    if (old.mayMapPorts() && changed.movesListenersByDefault(old)) {
+      return List.of(
+          "%s: the receivers listen on %s, and would move to the ports of %1$s.%s. If those are mapped, set %1$s.%s=%2$s, and otherwise set it to %s."
+              .formatted(
+                  link.to(), old.listen(), LinkKeys.PLACES, LinkKeys.LISTEN, changed.listen()));
+    }
     changed.findings.keySet().removeAll(old.findings.keySet());
     // Only hosts at which senders have reached the receivers' own ports are known not to map them.
-    if (!old.usesOwnPorts() || !old.hosts().containsAll(changed.hosts())) {
+    if (!old.hosts().containsAll(changed.hosts())) {
       changed.findings.remove(LinkKeys.PLACES);
     }
     return changed.findings.values().stream().map(each -> each.text() + ".").toList();
@@ -121,6 +128,12 @@ public final class LinkEndsCheck {
           Finding.error(
               "only %s uses TLS, so the link cannot connect. Give both sides the same %s, or certificates in picsou.ssl.* or picsou.tls.*"
                   .formatted(sends ? link.from() : link.to(), LinkKeys.SECRET)));
+    } else if (hasOtherSecrets()) {
+      findings.put(
+          "secrets",
+          Finding.error(
+              "the sides have different values of %s, so the link cannot connect"
+                  .formatted(LinkKeys.SECRET)));
     } else if (!sends) {
       // Workers refuse it too, but a gateway may block their validation.
       plaintextRefusal(senders, LinkKeys.PLACES)
@@ -129,6 +142,16 @@ public final class LinkEndsCheck {
           .map(text -> Finding.error(link.pair().file() + ": " + text.replaceFirst("\\.$", "")))
           .ifPresent(error -> findings.put(LinkKeys.SECRET, error));
     }
+  }
+
+  private boolean hasOtherSecrets() {
+    return Stream.of(senders, receivers)
+            .filter(end -> !isReference(end, LinkKeys.SECRET))
+            .map(end -> end.getOrDefault(LinkKeys.SECRET, "").replaceAll("\\s", ""))
+            .filter(secret -> !secret.isEmpty())
+            .distinct()
+            .count()
+        > 1;
   }
 
   private static Optional<String> plaintextRefusal(Map<String, String> end, String... keys) {
@@ -194,8 +217,22 @@ public final class LinkEndsCheck {
     return places().stream().map(each -> each.replaceFirst(":[^:]*$", "")).toList();
   }
 
-  private boolean usesOwnPorts() {
-    String ports = receivers.getOrDefault(LinkKeys.LISTEN, "").replaceFirst(".*:", ":");
-    return places().stream().allMatch(each -> each.endsWith(ports));
+  private String listen() {
+    return receivers.getOrDefault(LinkKeys.LISTEN, "");
+  }
+
+  /**
+   * Both ends then have the addresses of the pair file, but the receivers listen on other ports.
+   */
+  private boolean mayMapPorts() {
+    return findings.containsKey(LinkKeys.PLACES)
+        && places().equals(items(receivers.getOrDefault(LinkKeys.PLACES, "")));
+  }
+
+  private boolean movesListenersByDefault(LinkEndsCheck old) {
+    return !link.isSetInFile(RECEIVER, LinkKeys.LISTEN)
+        && places().equals(old.places())
+        && !listen().equals(old.listen())
+        && !findings.containsKey(LinkKeys.PLACES);
   }
 }

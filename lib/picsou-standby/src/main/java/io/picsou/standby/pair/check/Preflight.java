@@ -1,5 +1,6 @@
 package io.picsou.standby.pair.check;
 
+import io.picsou.log.digest.DigestService;
 import io.picsou.rsm.RsmException;
 import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.standby.pair.model.ConnectCluster;
@@ -112,6 +113,12 @@ public final class Preflight {
           ofSettings.removeIf(each -> each.text().contains(LinkKeys.CREATE_SECRET));
         }
         findings.addAll(ofSettings);
+        if (accepted.errors().isEmpty() && lacksReports(cluster, link, role, accepted.settings())) {
+          findings.add(
+              Finding.error(
+                  "%s: not all workers can report on log files. They need the plugins of this command's release, and a gateway must allow /connector-plugins"
+                      .formatted(side)));
+        }
         if (role.isSource()) {
           ofTopics.addAll(new TopicCheck(link, role, accepted.settings()).run());
           String inUse = TopicReplication.topicInUse(link, role, registered.get(link.name(role)));
@@ -124,6 +131,16 @@ public final class Preflight {
       }
     }
     findings.addAll(ofTopics);
+  }
+
+  /** Plugins without these reports would also copy a log without a vote. */
+  private static boolean lacksReports(
+      ConnectCluster cluster, PairLink link, ConnectorRole role, Map<String, String> settings)
+      throws InterruptedException {
+    Map<String, String> probe = new HashMap<>(settings);
+    probe.put(DigestService.SETTING, "");
+    return link.type(role).accepts(DigestService.SETTING)
+        && !cluster.allAccept(link.name(role), probe, /* ifHidden= */ false);
   }
 
   private interface Step {

@@ -29,14 +29,17 @@ public final class LogCatchUp {
   /** With fewer unread bytes, the readers count as having reached the end of a growing log. */
   private static final long BACKLOG_BYTES = 1 << 20;
 
+  private static final long UNKNOWN = Long.MAX_VALUE;
+
   private final PairSession session;
   private final LogConnectors link;
   private final ProgressOutput out;
 
-  /** The entry that all copies must reach, or -1 until the readers have passed the backlog. */
-  private long target = -1;
+  /** The entry that all copies must reach, once the readers have passed the backlog. */
+  private long target = UNKNOWN;
 
-  private long firstBacklog = -1;
+  private long leastUnread = Long.MAX_VALUE;
+  private long progress;
 
   /** When tasks were last restarted, or null. */
   private Duration restartedAt;
@@ -57,7 +60,6 @@ public final class LogCatchUp {
     Timer probation = Timer.start(hasChanged ? PROBATION : Duration.ZERO);
     Timer stall = Timer.start(session.timeout());
     Timer fault = Timer.start(PROBATION);
-    long copied = 0;
     try (ProgressOutput.Waiting waiting = out.beginWait()) {
       while (true) {
         LogStatus status = new LogStatus(link.observe());
@@ -66,14 +68,12 @@ public final class LogCatchUp {
           stall.reset();
         }
         List<String> problems = status.problems();
-        chooseTarget(status);
-        boolean hasCaughtUp = target >= 0 && status.copiedEntries() >= target;
+        if (hasProgressed(status)) {
+          stall.reset();
+        }
+        boolean hasCaughtUp = Math.min(status.receivedEntries(), status.copiedEntries()) >= target;
         if (hasCaughtUp && problems.isEmpty() && probation.isExpired()) {
           return status;
-        }
-        if (!hasCaughtUp && status.copiedEntries() > copied) {
-          copied = status.copiedEntries();
-          stall.reset();
         }
         if (status.reportedFaults().isEmpty()) {
           fault.reset();
@@ -83,7 +83,7 @@ public final class LogCatchUp {
               "%s%nThe connectors keep running. Fix the cause, and repeat this command."
                   .formatted(
                       problems.isEmpty()
-                          ? "The copy does not grow. " + status.lag()
+                          ? "The copy does not catch up. " + status.lag()
                           : String.join(System.lineSeparator(), problems)));
         }
         waiting.set(subject(status, problems, stall.elapsed()));
@@ -101,17 +101,27 @@ public final class LogCatchUp {
     return idle.compareTo(NORMAL_START) < 0 ? "the tasks to start" : "the copy. " + problems.get(0);
   }
 
-  /** A backlog that grows never ends, so the target is then fixed too. */
-  private void chooseTarget(LogStatus status) {
+  /**
+   * Returns whether the backlog is smaller than ever, or the link has come closer to the target. A
+   * link that is slower than the application makes no progress, so the wait for it ends.
+   */
+  private boolean hasProgressed(LogStatus status) {
     LinkView view = status.view();
-    if (target > 0 || view.replicas(ConnectorRole.READER).size() < view.link().from().replicas()) {
-      return;
+    if (target == UNKNOWN
+        && view.replicas(ConnectorRole.READER).size() == view.link().from().replicas()) {
+      long unread = status.unreadBytes();
+      if (unread <= (status.logEntries() == 0 ? 0 : BACKLOG_BYTES)) {
+        target = status.logEntries();
+      }
+      boolean hasShrunk = unread < leastUnread;
+      leastUnread = Math.min(leastUnread, unread);
+      return hasShrunk;
     }
-    long unread = status.unreadBytes();
-    boolean hasRead = status.logEntries() > 0;
-    firstBacklog = firstBacklog < 0 && hasRead ? unread : firstBacklog;
-    boolean isAtEnd = unread <= BACKLOG_BYTES || (hasRead && unread > firstBacklog + BACKLOG_BYTES);
-    target = isAtEnd ? status.logEntries() : -1;
+    long before = progress;
+    long entries =
+        Math.min(target, status.receivedEntries()) + Math.min(target, status.copiedEntries());
+    progress = target == UNKNOWN ? progress : Math.max(progress, entries);
+    return progress > before;
   }
 
   /** Returns true if it has withdrawn a default at which tasks have failed. */

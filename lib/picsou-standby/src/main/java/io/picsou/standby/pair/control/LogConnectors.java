@@ -28,6 +28,7 @@ import java.util.Optional;
  *   <caption>The link that a start uses</caption>
  *   <tr><th>It finds<th>It
  *   <tr><td>Connectors of somebody else, or of several links<td>refuses
+ *   <tr><td>A receiver with offsets, but neither a reader nor its offsets<td>refuses
  *   <tr><td>Some connectors of a link<td>registers the others, which find their old offsets
  *   <tr><td>At most the reader, with offsets of a link<td>continues that link
  *   <tr><td>None of these<td>begins a new link, with new topics
@@ -49,14 +50,18 @@ public final class LogConnectors {
   /** Returns the connectors and the metrics of one side. */
   public LinkView observe(PairSide side) throws InterruptedException {
     PairLink link = files.newLink();
+    workers.at(side).forgetOutages();
     return LinkView.ask(workers.at(side), link, side, workers.observe(link, side));
   }
 
-  /** Returns those of both sides, and refuses connectors that are not the pair's own. */
+  /**
+   * Returns those of both sides, and refuses connectors that are not the pair's own. The copies
+   * come first, so that no true one is ahead of the log.
+   */
   public LinkView observe() throws InterruptedException {
     LinkView view =
-        LinkView.of(files.newLink(), List.of(observe(files.from()), observe(files.to())));
-    LinkView.ownLink(view.link(), view.connectors());
+        LinkView.of(files.newLink(), List.of(observe(files.to()), observe(files.from())));
+    LinkView.requireOwn(view.link(), view.connectors());
     return view;
   }
 
@@ -72,7 +77,7 @@ public final class LogConnectors {
       Optional.ofNullable(session.find(link, side))
           .ifPresentOrElse(sides::add, () -> outages.add(session.outage(side)));
     }
-    LinkView.ownLink(link, merged(sides));
+    LinkView.requireOwn(link, merged(sides));
     sides.removeIf(each -> each.found().isEmpty());
     return sides;
   }
@@ -164,6 +169,7 @@ public final class LogConnectors {
       throws InterruptedException {
     if (!found.containsKey(READER)) {
       workers.register(planned, READER);
+      refuseUnfinishedRemoval(planned, found);
     }
     PairLink link = found.keySet().stream().allMatch(READER::equals) ? ofOffsets(planned) : planned;
     for (ConnectorRole role : ConnectorRole.values()) {
@@ -173,6 +179,19 @@ public final class LogConnectors {
     }
     session.reconciler(link).require(new Goal.Listed(List.of(ConnectorRole.values())));
     return link;
+  }
+
+  /** A reader without offsets may number the lines of a rotated log differently. */
+  private void refuseUnfinishedRemoval(PairLink link, Map<ConnectorRole, RegisteredConnector> found)
+      throws InterruptedException {
+    if (found.containsKey(ConnectorRole.RECEIVER)
+        && workers.offsets(link, READER).isEmpty()
+        && !workers.offsets(link, ConnectorRole.RECEIVER).isEmpty()) {
+      workers.change(link, new Call(Operation.DELETE, READER));
+      throw RsmException.fatal(
+          "The link was removed at %s, but not at %s. Finish that with: picsou connect stop %s --remove"
+              .formatted(link.from(), link.to(), link.pair().argument()));
+    }
   }
 
   /** Moves the reader to the link that its offsets record, whose connectors were deleted. */

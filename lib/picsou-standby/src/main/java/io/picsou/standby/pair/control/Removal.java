@@ -2,9 +2,9 @@ package io.picsou.standby.pair.control;
 
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.file.FileConfig;
+import io.picsou.standby.pair.model.ConnectCluster;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.ConnectorType;
-import io.picsou.standby.pair.model.PairKind;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import java.util.ArrayList;
@@ -40,19 +40,23 @@ public final class Removal {
    * reader must go, because the next start would continue their link.
    */
   private void deleteOffsets(PairLink link, ConnectorRole role) throws InterruptedException {
-    try {
+    String subject =
+        "At %s, the %s of %s"
+            .formatted(
+                link.sideOf(role), role.isSource() ? "offsets" : "consumer group", link.name(role));
+    if (link.type(role) == ConnectorType.FILE_SOURCE) {
       session.workers().deleteOffsets(link, role);
-    } catch (RsmException e) {
-      if (link.pair().kind() == PairKind.FILES && role == ConnectorRole.READER) {
-        throw e;
+    } else if (!role.isSource() && link.hasNamedTopic(role)) {
+      leftovers.add(subject + ", which lets the next link skip the records of this one");
+    } else {
+      try {
+        session.limitRequestsTo(ConnectCluster.OPTIONAL_TIMEOUT.multipliedBy(2));
+        session.workers().deleteOffsets(link, role);
+      } catch (RsmException e) {
+        leftovers.add(subject + ", because " + e.getMessage());
+      } finally {
+        session.limitRequestsTo(null);
       }
-      leftovers.add(
-          "At %s, the %s of %s, because %s"
-              .formatted(
-                  link.sideOf(role),
-                  role.isSource() ? "offsets" : "consumer group",
-                  link.name(role),
-                  e.getMessage()));
     }
   }
 

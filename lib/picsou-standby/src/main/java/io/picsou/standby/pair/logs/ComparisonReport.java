@@ -3,6 +3,7 @@ package io.picsou.standby.pair.logs;
 import io.picsou.log.digest.LogIndex.Extent;
 import io.picsou.standby.pair.logs.DigestComparison.Range;
 import io.picsou.standby.pair.logs.DigestComparison.Result;
+import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.LogAndCopy;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -15,6 +16,7 @@ import java.util.stream.Collectors;
 /** The result of a {@link DigestComparison}, in words. Immutable. */
 public final class ComparisonReport {
   private final LogAndCopy files;
+  private final int logCount;
   private final List<String> lines = new ArrayList<>();
 
   /** The copies to which each sentence about unchecked entries applies. */
@@ -29,14 +31,10 @@ public final class ComparisonReport {
       RemoteDigests copies,
       Map<Integer, Result> results) {
     files = new LogAndCopy(view.link().pair());
+    this.logCount = logCount;
     SortedMap<Integer, Long> outvoted = new TreeMap<>();
     results.values().forEach(each -> outvoted.putAll(each.outvoted()));
-    long endOfLog =
-        logs.files().entrySet().stream()
-            .filter(log -> !outvoted.containsKey(log.getKey()))
-            .mapToLong(log -> log.getValue().extent().last())
-            .max()
-            .orElse(0);
+    long endOfLog = DigestComparison.endOf(logs.files(), outvoted.keySet());
     for (int copy = 0; copy < files.to().replicas(); copy++) {
       if (results.containsKey(copy) && !logs.files().isEmpty()) {
         describe(copy, copies.files().get(copy).extent(), results.get(copy), endOfLog);
@@ -48,6 +46,8 @@ public final class ComparisonReport {
         fail("Copy %s cannot be compared: %s.".formatted(copy, reason));
       }
     }
+    // Such a copy may lack entries of which neither its task nor its checkpoint knows any more.
+    isProven &= view.of(ConnectorRole.WRITER, "stall").findAny().isEmpty();
     outvoted.forEach((replica, entry) ->
         lines.add(
             "warning: Replica %s of the log differs from the other replicas at %s."
@@ -81,9 +81,13 @@ public final class ComparisonReport {
           entry > own.last()
               ? ", which it has lost or cannot read"
               : entry > endOfLog ? ", which the log does not have" : "";
+      String doubt =
+          2 * result.witnesses() <= logCount && entry <= own.last()
+              ? " No majority of the log's replicas shows that, so the log may be wrong instead."
+              : "";
       fail(
-          "Copy %s differs from the log at %s%s."
-              .formatted(copy, files.describe(entry, entry), detail));
+          "Copy %s differs from the log at %s%s.%s"
+              .formatted(copy, files.describe(entry, entry), detail, doubt));
       return;
     }
     if (!result.equal().isEmpty()) {
@@ -126,7 +130,7 @@ public final class ComparisonReport {
     return List.copyOf(lines);
   }
 
-  /** Whether every copy was compared, and none differs. */
+  /** Whether every copy was compared, none differs, and no writer is stalled. */
   public boolean isProven() {
     return isProven;
   }

@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -25,7 +26,7 @@ public final class DigestComparison {
   /**
    * One replica's log or copy.
    *
-   * @param written the last entry that a copy must have, because its writer has made it durable
+   * @param written the last entry that it must have, because its task has read or written it
    * @param hashes the hash after each entry that has been asked for
    */
   public record File(Extent extent, long written, Map<Long, Long> hashes) {}
@@ -43,10 +44,14 @@ public final class DigestComparison {
    *
    * @param equal the entries that equal those of the log, in order
    * @param difference the first entry that the copy has wrongly, lacks, or has too many
+   * @param witnesses how many replicas of the log show that difference
    * @param outvoted the first differing entry of each replica of the log that is in the minority
    */
   public record Result(
-      List<Range> equal, OptionalLong difference, SortedMap<Integer, Long> outvoted) {}
+      List<Range> equal,
+      OptionalLong difference,
+      int witnesses,
+      SortedMap<Integer, Long> outvoted) {}
 
   /** The entries that one copy and one log both have. */
   private final class Overlap {
@@ -110,18 +115,14 @@ public final class DigestComparison {
   private final PrefixHash hashing;
   private final boolean isText;
   private final Map<Integer, File> logs;
-  private final boolean hasAllLogs;
 
   /**
    * @param logs they must have been listed after the copies, so that no true copy is longer
-   * @param hasAllLogs whether no replica of the log is missing
    */
-  public DigestComparison(
-      PrefixHash hashing, boolean isText, Map<Integer, File> logs, boolean hasAllLogs) {
+  public DigestComparison(PrefixHash hashing, boolean isText, Map<Integer, File> logs) {
     this.hashing = hashing;
     this.isText = isText;
     this.logs = logs;
-    this.hasAllLogs = hasAllLogs;
   }
 
   /** Returns the result for each copy. */
@@ -163,24 +164,30 @@ public final class DigestComparison {
       long support =
           overlaps.stream().filter(each -> each.base < entry && entry <= each.equal).count();
       if (support <= against.size()) {
-        return new Result(equalBefore(entry, overlaps), OptionalLong.of(entry), outvoted);
+        return new Result(
+            equalBefore(entry, overlaps), OptionalLong.of(entry), against.size(), outvoted);
       }
       against.forEach(each -> outvoted.put(each.replica, entry));
     }
     long last = copy.extent().last();
-    long endOfLog =
-        logs.entrySet().stream()
-            .filter(log -> !outvoted.containsKey(log.getKey()))
-            .mapToLong(log -> log.getValue().extent().last())
-            .max()
-            .orElse(0);
+    long endOfLog = endOf(logs, outvoted.keySet());
     OptionalLong difference = OptionalLong.empty();
-    if (hasAllLogs && last > endOfLog) {
+    if (last > endOfLog) {
       difference = OptionalLong.of(endOfLog + 1);
     } else if (last < copy.written()) {
       difference = OptionalLong.of(last + 1);
     }
-    return new Result(equalBefore(Long.MAX_VALUE, overlaps), difference, outvoted);
+    return new Result(
+        equalBefore(Long.MAX_VALUE, overlaps), difference, logs.size() - outvoted.size(), outvoted);
+  }
+
+  /** Returns the last entry that any replica of the log has, apart from the outvoted ones. */
+  static long endOf(Map<Integer, File> logs, Set<Integer> outvoted) {
+    return logs.entrySet().stream()
+        .filter(log -> !outvoted.contains(log.getKey()))
+        .mapToLong(log -> log.getValue().extent().last())
+        .max()
+        .orElse(0);
   }
 
   /** Returns the union of the equal ranges. */

@@ -13,11 +13,11 @@ import io.picsou.standby.pair.rest.RegisteredConnector;
 import io.picsou.standby.pair.rest.RegisteredConnector.Task;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -110,26 +110,33 @@ public record LinkView(
   }
 
   /**
-   * Returns the ID of the link that some connectors belong to, or nothing if there are none. They
-   * are the pair's own if the command has registered them for its log or for its copy.
-   *
-   * @throws RsmException if they are not the pair's own
+   * Fails unless the command has registered the connectors for this pair. The connectors of each
+   * link must have its log or its copy, and a sender without receivers must send to its other side.
    */
-  public static Optional<String> ownLink(
-      PairLink link, Map<ConnectorRole, RegisteredConnector> found) {
-    long withPath = found.keySet().stream().filter(LinkView::hasFile).count();
-    if (found.values().stream().anyMatch(each -> each.setting(PairLink.OWNER).isEmpty())
-        || (withPath > 0 && otherPaths(link, found).size() == withPath)) {
-      throw RsmException.fatal(
-          "The workers run %s for other files than %s names, or somebody has registered them by hand. Nothing was changed. For a second link, set %s in the file."
-              .formatted(
-                  found.values().stream()
-                      .map(RegisteredConnector::name)
-                      .collect(Collectors.joining(", ")),
-                  link.pair().file(),
-                  LogAndCopy.NAME));
+  public static void requireOwn(PairLink link, Map<ConnectorRole, RegisteredConnector> found) {
+    for (RegisteredConnector connector : found.values()) {
+      String id = connector.setting(PairLink.OWNER);
+      Map<ConnectorRole, RegisteredConnector> ofLink = new EnumMap<>(found);
+      ofLink.values().removeIf(each -> !each.setting(PairLink.OWNER).equals(id));
+      long withPath = ofLink.keySet().stream().filter(LinkView::hasFile).count();
+      if (id.isEmpty()
+          || (withPath > 0 && otherPaths(link, ofLink).size() == withPath)
+          || sendsElsewhere(link, ofLink)) {
+        throw RsmException.fatal(
+            "The workers run %s for other files or receivers than %s names, or somebody has registered it by hand. Nothing was changed. For a second link, set %s in the file."
+                .formatted(connector.name(), link.pair().file(), LogAndCopy.NAME));
+      }
     }
-    return found.values().stream().map(each -> each.setting(PairLink.OWNER)).findFirst();
+  }
+
+  private static boolean sendsElsewhere(
+      PairLink link, Map<ConnectorRole, RegisteredConnector> found) {
+    RegisteredConnector sender = found.get(ConnectorRole.SENDER);
+    return sender != null
+        && Collections.disjoint(found.keySet(), link.rolesAt(link.to()))
+        && Collections.disjoint(
+            PairSide.items(sender.setting(PairSide.RECEIVER_ADDRESSES)),
+            PairSide.items(link.to().receiverAddresses()));
   }
 
   private static boolean hasFile(ConnectorRole role) {

@@ -11,6 +11,7 @@ import io.picsou.standby.pair.model.LogAndCopy;
 import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.rest.RegisteredConnector;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -47,6 +48,14 @@ public record LogStatus(LinkView view) {
   public long copiedEntries() {
     return IntStream.range(0, link().to().replicas())
         .mapToLong(replica -> lastEntry(WRITER, replica))
+        .min()
+        .orElseThrow();
+  }
+
+  /** Returns the last entry that has reached all receivers. A new link's copies may be ahead. */
+  public long receivedEntries() {
+    return IntStream.range(0, link().to().replicas())
+        .mapToLong(replica -> lastEntry(RECEIVER, replica))
         .min()
         .orElseThrow();
   }
@@ -114,7 +123,27 @@ public record LogStatus(LinkView view) {
   public List<String> reportedFaults() {
     List<String> faults = new ArrayList<>(differences());
     Stream.of(READER, RECEIVER, WRITER).forEach(role -> stall(role).ifPresent(faults::add));
+    if (faults.isEmpty()) {
+      surplus().ifPresent(faults::add);
+    }
     return faults;
+  }
+
+  /** Finds a copy that is longer than every replica of the log, as after a restore of the log. */
+  private Optional<String> surplus() {
+    Collection<WorkerMessage> readers = view.replicas(READER).values();
+    if (readers.size() < link().from().replicas()
+        || readers.stream().anyMatch(bean -> bean.number("LagBytes") > 0)) {
+      return Optional.empty();
+    }
+    long end = readers.stream().mapToLong(bean -> bean.number("LastEntry")).max().orElseThrow();
+    LogAndCopy files = new LogAndCopy(link().pair());
+    return view.replicas(WRITER).keySet().stream()
+        .filter(copy -> lastEntry(WRITER, copy) > end)
+        .map(copy ->
+            "Copy %s has %s, but the log has only %s. Check whether the log was restored or replaced."
+                .formatted(copy, files.count(lastEntry(WRITER, copy)), files.count(end)))
+        .findFirst();
   }
 
   private Optional<String> ofConnector(ConnectorRole role) {

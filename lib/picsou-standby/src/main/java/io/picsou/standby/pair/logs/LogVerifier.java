@@ -74,9 +74,8 @@ public final class LogVerifier {
       poll(List.of(copies), new TreeSet<>(), copies::hasBegun);
       fetch(new TreeSet<>());
       progress.beginStep("comparing the digests");
-      boolean hasAllLogs = logs.files().size() == logCount();
       SortedMap<Integer, DigestComparison.Result> results =
-          new DigestComparison(hashing, files.isText(), logs.files(), hasAllLogs)
+          new DigestComparison(hashing, files.isText(), logs.files())
               .compare(copies.files(), this::fetch);
       return new ComparisonReport(view, logCount(), logs, copies, results);
     } finally {

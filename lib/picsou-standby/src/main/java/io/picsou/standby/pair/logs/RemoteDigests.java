@@ -57,21 +57,38 @@ final class RemoteDigests {
         stall.reset();
       }
       silent.remove((long) report.replica());
-      if (report.extent() != null) {
-        files
-            .computeIfAbsent(
-                report.replica(),
-                replica ->
-                    new DigestComparison.File(report.extent(), report.written(), new HashMap<>()))
-            .hashes()
-            .putAll(report.hashes());
+      if (report.extent() != null && errorOf(report).isEmpty()) {
+        files.putIfAbsent(
+            report.replica(),
+            new DigestComparison.File(report.extent(), report.written(), new HashMap<>()));
       }
-      if (files.containsKey(report.replica()) && !report.error().isEmpty()) {
-        throw RsmException.fatal(
-            "Replica %s of %s cannot continue, because %s. Repeat this command."
-                .formatted(report.replica(), link.name(role), report.error()));
+      DigestComparison.File file = files.get(report.replica());
+      if (file != null) {
+        requireSameJob(file, report);
+        file.hashes().putAll(report.hashes());
       }
     }
+  }
+
+  private void requireSameJob(DigestComparison.File file, DigestReport report) {
+    if (!report.error().isEmpty() || !file.extent().equals(report.extent())) {
+      throw RsmException.fatal(
+          "Replica %s of %s cannot continue the comparison: %s. Repeat this command."
+              .formatted(
+                  report.replica(),
+                  link.name(role),
+                  report.error().isEmpty() ? "two workers run it" : report.error()));
+    }
+  }
+
+  /** A log that has lost entries is no evidence against a copy that has them. */
+  private String errorOf(DigestReport report) {
+    return role == ConnectorRole.READER
+            && report.extent() != null
+            && report.extent().last() < report.written()
+        ? "it is missing or damaged after entry %s, although its reader has read %s"
+            .formatted(report.extent().last(), report.written())
+        : report.error();
   }
 
   private Iterable<WorkerMessage> ask(
@@ -111,7 +128,7 @@ final class RemoteDigests {
   /** Returns why the others cannot be read. */
   Map<Integer, String> errors() {
     Map<Integer, String> errors = new TreeMap<>();
-    reports.forEach((replica, report) -> errors.put(replica, report.error()));
+    reports.forEach((replica, report) -> errors.put(replica, errorOf(report)));
     errors.values().removeIf(String::isEmpty);
     return errors;
   }

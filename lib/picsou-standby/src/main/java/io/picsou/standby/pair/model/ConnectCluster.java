@@ -423,6 +423,12 @@ public final class ConnectCluster {
     }
   }
 
+  /** Asks the workers again that have not answered, for a command that observes them for long. */
+  public void forgetOutages() throws InterruptedException {
+    notValidating.clear();
+    contactAgain();
+  }
+
   private String pingLater(WorkerAddress worker) throws InterruptedException {
     Time.SYSTEM.sleep(PING_INTERVAL);
     return ping(worker);

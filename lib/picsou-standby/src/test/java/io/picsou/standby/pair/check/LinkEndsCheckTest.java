@@ -18,6 +18,7 @@ class LinkEndsCheckTest {
     "b.picsou.sending.u=0, ERROR, picsou.sending.u",
     "a.picsou.stripe=${env:S} a.picsou.phi=64, ERROR, picsou.phi",
     "a.picsou.tls.cert=a.pem, ERROR, only a uses TLS",
+    "a.picsou.secret=one b.picsou.secret=other, ERROR, different values",
     "picsou.security.protocol=, ERROR, openssl req",
     "picsou.security.protocol=SSL, ERROR, openssl req",
     "a.picsou.send.window.bytes=40000000, WARNING, at least twice",

@@ -116,6 +116,33 @@ class LogConnectorsTest {
   }
 
   @Test
+  void aFileForAThirdSiteDoesNotTakeOverTheSender() throws InterruptedException {
+    start("");
+    connectors.keySet().removeAll(Set.of("a-to-b-receiver", "a-to-b-writer"));
+
+    assertThatThrownBy(() -> start("b.workers=c")).hasMessageContaining("For a second link");
+  }
+
+  @Test
+  void aLinkThatWasRemovedOnlyAtItsLogIsNotContinued() throws InterruptedException {
+    start("");
+    connectors.keySet().removeAll(Set.of(READER, "a-to-b-sender"));
+    offsets.remove(READER);
+
+    assertThatThrownBy(() -> start("")).hasMessageContaining("--remove");
+    assertThat(connectors).doesNotContainKey(READER);
+  }
+
+  @Test
+  void portsThatMayBeMappedDoNotMoveByDefault() throws InterruptedException {
+    String places = "b.picsou.receiving.places=b:17100-17109";
+    start(places + " b.picsou.listen=0.0.0.0:7100-7109");
+
+    assertThatThrownBy(() -> start(places))
+        .hasMessageContaining("set b.picsou.listen=0.0.0.0:7100-7109");
+  }
+
+  @Test
   void aNewPortIsOneChange() throws InterruptedException {
     start("");
 

@@ -48,7 +48,7 @@ class DigestComparisonTest {
       files.add(file(index == faulty ? wrong : lines(1_000), 1 + random.nextInt(90), last, 0));
     }
 
-    Result result = compare(files.subList(0, 3), files.get(3), true);
+    Result result = compare(files.subList(0, 3), files.get(3));
 
     if (faulty == 3) {
       assertThat(result.difference()).hasValue(line);
@@ -65,25 +65,20 @@ class DigestComparisonTest {
     wrong.set(19, "changed");
     File copy = file(wrong, 1, 50, 0);
 
-    assertThat(
-            compare(List.of(file(wrong, 1, 50, 0), whole(50), whole(50)), copy, true).difference())
+    assertThat(compare(List.of(file(wrong, 1, 50, 0), whole(50), whole(50)), copy).difference())
         .hasValue(20);
-    assertThat(compare(List.of(file(wrong, 1, 50, 0), whole(50)), copy, true).difference())
-        .hasValue(20);
+    assertThat(compare(List.of(file(wrong, 1, 50, 0), whole(50)), copy).difference()).hasValue(20);
   }
 
   @Test
   void aShortCopyDiffersOnlyIfItsWriterHasWrittenMore() throws Exception {
-    assertThat(compare(List.of(whole(50)), file(lines(50), 1, 40, 40), true).difference())
-        .isEmpty();
-    assertThat(compare(List.of(whole(50)), file(lines(50), 1, 40, 41), true).difference())
-        .hasValue(41);
+    assertThat(compare(List.of(whole(50)), file(lines(50), 1, 40, 40)).difference()).isEmpty();
+    assertThat(compare(List.of(whole(50)), file(lines(50), 1, 40, 41)).difference()).hasValue(41);
   }
 
   @Test
-  void aLongCopyDiffersOnlyIfNoReplicaOfTheLogIsMissing() throws Exception {
-    assertThat(compare(List.of(whole(50)), whole(51), true).difference()).hasValue(51);
-    assertThat(compare(List.of(whole(50)), whole(51), false).difference()).isEmpty();
+  void aCopyThatIsLongerThanEveryLogDiffers() throws Exception {
+    assertThat(compare(List.of(whole(49), whole(50)), whole(51)).difference()).hasValue(51);
   }
 
   @Test
@@ -91,14 +86,13 @@ class DigestComparisonTest {
     List<String> cut = lines(50);
     cut.set(9, "0");
 
-    assertThat(compare(List.of(file(cut, 10, 50, 0)), whole(50), true).equal())
+    assertThat(compare(List.of(file(cut, 10, 50, 0)), whole(50)).equal())
         .containsExactly(new Range(11, 50));
-    assertThat(compare(List.of(file(lines(50), 10, 50, 0)), whole(50), true).equal())
+    assertThat(compare(List.of(file(lines(50), 10, 50, 0)), whole(50)).equal())
         .containsExactly(new Range(10, 50));
   }
 
-  private Result compare(List<File> logs, File copy, boolean hasAllLogs)
-      throws InterruptedException {
+  private Result compare(List<File> logs, File copy) throws InterruptedException {
     Map<Integer, File> numbered =
         IntStream.range(0, logs.size()).boxed().collect(Collectors.toMap(i -> i, logs::get));
     DigestComparison.Hashes hashes =
@@ -110,7 +104,7 @@ class DigestComparisonTest {
                 throw new UncheckedIOException(e);
               }
             });
-    return new DigestComparison(HASHING, /* isText= */ true, numbered, hasAllLogs)
+    return new DigestComparison(HASHING, /* isText= */ true, numbered)
         .compare(Map.of(0, copy), hashes)
         .get(0);
   }

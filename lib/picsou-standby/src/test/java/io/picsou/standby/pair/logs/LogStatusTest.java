@@ -75,6 +75,14 @@ class LogStatusTest {
   }
 
   @Test
+  void aCopyThatIsLongerThanTheLogIsNotUpToDate() {
+    atTheEnd(READER, SENDER, RECEIVER);
+    at(WRITER, 10, 12, 10);
+
+    assertThat(status().problems()).singleElement().asString().contains("Copy 1 has 12 lines");
+  }
+
+  @Test
   void anEmptyLogNeedsNoTopic() {
     at(READER, 0, 0, 0);
     at(RECEIVER, 0, 0, 0);
