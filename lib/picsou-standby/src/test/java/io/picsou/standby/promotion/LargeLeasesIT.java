@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A user other than root promotes a standby whose leases have many keys. */
+/** A user other than root, who may not compact, promotes a standby whose leases have many keys. */
 @Tag("slow")
 @Tag("newer-etcd")
 class LargeLeasesIT {
@@ -80,9 +80,9 @@ class LargeLeasesIT {
   void eachLeaseGetsItsKeysInOneTransaction() throws InterruptedException {
     start();
     BumpedRange range = range("app/", 20_000);
-    assertThat(Pair.readiness(asUser(range)))
+    assertThat(Pair.readiness(asUser(range), Skip.COMPACTION))
         .anyMatch(line -> line.startsWith("warning: As root") && line.contains("6,667 keys"));
-    Pair.prepareClients(asUser(range), output::add);
+    Pair.prepareClients(asUser(range), output::add, Skip.COMPACTION);
     range.assertRestored(20_000);
     Set<Long> revisions = new HashSet<>();
     client.read(key -> {
@@ -105,7 +105,8 @@ class LargeLeasesIT {
         new Standby(
             user, bumped.checkpointKey(), bumped.scope(), 1, 1, 1, 0, bumped.floor(), key -> false),
         output::add,
-        Skip.ORDER);
+        Skip.ORDER,
+        Skip.COMPACTION);
     MemberMetrics after = MemberMetrics.read(user, cluster.endpoint(0));
 
     ToLongFunction<String> increase = name -> after.gauge(name) - before.gauge(name);
@@ -119,7 +120,7 @@ class LargeLeasesIT {
     start();
     BumpedRange range = range("app/", KEYS);
     List<String> written = new ArrayList<>();
-    Promotion promotion = new Promotion(Set.of(Skip.ORDER));
+    Promotion promotion = new Promotion(Set.of(Skip.ORDER, Skip.COMPACTION));
     promotion.reportTo((activity, done, total) -> {
       if (activity.startsWith("restoring") && written.isEmpty()) {
         // One of the three leases has its keys by now.
@@ -164,7 +165,7 @@ class LargeLeasesIT {
 
   private boolean finishesWithin(int steps, Standby standby) throws InterruptedException {
     AtomicInteger left = new AtomicInteger(steps);
-    Promotion promotion = new Promotion(Set.of());
+    Promotion promotion = new Promotion(Set.of(Skip.COMPACTION));
     promotion.reportTo((activity, done, total) -> {
       if (activity.startsWith("restoring") && left.decrementAndGet() == 0) {
         throw new CancellationException();

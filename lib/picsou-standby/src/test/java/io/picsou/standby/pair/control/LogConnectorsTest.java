@@ -127,6 +127,7 @@ class LogConnectorsTest {
   void aLinkThatWasRemovedOnlyAtItsLogIsNotContinued() throws InterruptedException {
     start("");
     connectors.keySet().removeAll(Set.of(READER, "a-to-b-sender"));
+    running.retainAll(connectors.keySet());
     offsets.remove(READER);
 
     assertThatThrownBy(() -> start("")).hasMessageContaining("--remove");
