@@ -17,6 +17,9 @@ import java.util.Map;
 public final class LogCatchUp {
   private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
+  /** Each poll costs every worker a validation, so a backlog is watched less closely. */
+  private static final Duration BACKLOG_INTERVAL = Duration.ofSeconds(3);
+
   /**
    * How long changed connectors are observed at least. Old tasks report until they are replaced,
    * and a reader reports a missing file after 5 s.
@@ -87,7 +90,8 @@ public final class LogCatchUp {
                           : String.join(System.lineSeparator(), problems)));
         }
         waiting.set(subject(status, problems, stall.elapsed()));
-        Time.SYSTEM.sleep(POLL_INTERVAL);
+        Time.SYSTEM.sleep(
+            target == UNKNOWN && status.logEntries() > 0 ? BACKLOG_INTERVAL : POLL_INTERVAL);
       }
     }
   }
