@@ -6,10 +6,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.LongStream;
@@ -33,7 +33,7 @@ public final class DigestComparison {
 
   /** Adds the hashes after some entries to all files that have those entries. */
   public interface Hashes {
-    void fetch(SortedSet<Long> entries) throws InterruptedException;
+    void fetch(NavigableSet<Long> entries) throws InterruptedException;
   }
 
   /** The entries from the first to the last. */
@@ -137,12 +137,12 @@ public final class DigestComparison {
                 .filter(each -> each.base < each.end)
                 .toList()));
     List<Overlap> all = byCopy.values().stream().flatMap(List::stream).toList();
-    SortedSet<Long> entries = new TreeSet<>();
+    NavigableSet<Long> entries = new TreeSet<>();
     all.forEach(each -> entries.addAll(List.of(each.base, each.base + 1, each.end)));
     source.fetch(entries);
     all.forEach(Overlap::compareAll);
     while (true) {
-      SortedSet<Long> probes = new TreeSet<>();
+      NavigableSet<Long> probes = new TreeSet<>();
       all.forEach(each -> each.probes().forEach(probes::add));
       if (probes.isEmpty()) {
         break;
