@@ -58,7 +58,7 @@ class LogPairIT {
           .contains("Copy 2 equals the log in lines 1001 to 4000.", "lines 1 to 1000 (not in");
 
       try (RandomAccessFile copy = new RandomAccessFile(WORK.resolve("b-1.txt").toFile(), "rw")) {
-        copy.seek(2_499 * "line 0000\n".length());
+        copy.seek(2_499L * "line 0000\n".length());
         copy.write('X');
       }
       assertThat(connect(1, "verify")).contains("Copy 1 differs from the log at line 2500.");
