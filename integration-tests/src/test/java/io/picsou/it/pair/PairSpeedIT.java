@@ -118,9 +118,9 @@ class PairSpeedIT {
     fill(a, KEYS, 2_000, /* leased= */ false);
     Path backup = backUp(a);
     copy();
-    print("switch without a bump", clientsWait(pair, "b"));
+    print("switch without a bump", clientsWait(pair, "b", "--skip=compaction"));
     assertHasAllKeys(b);
-    print("switch as with a bump", clientsWait(pair, "a", "--skip=revision,rewrite"));
+    print("switch as with a bump", clientsWait(pair, "a", "--skip=revision,rewrite,compaction"));
     assertHasAllKeys(a);
     restorePrimary(backup);
   }

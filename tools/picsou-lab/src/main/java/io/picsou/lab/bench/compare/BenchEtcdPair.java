@@ -100,7 +100,7 @@ final class BenchEtcdPair implements RsmPair {
   @Override
   public SourcePlan source(int link, int replica) {
     List<String> endpoints = clusters.get(ClusterOptions.sending(link)).endpoints();
-    return SourcePlan.etcd(endpoints.get(replica));
+    return SourcePlan.etcd(endpoints.get(replica), reconciling());
   }
 
   @Override

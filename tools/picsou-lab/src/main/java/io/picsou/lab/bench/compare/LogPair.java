@@ -44,7 +44,7 @@ record LogPair(SourcePlan source, Workload workload, Path directory) implements 
       }
       log.force();
     }
-    return new SourcePlan(null, file.toString(), null, entries, workload.entriesPerSecond());
+    return new SourcePlan(null, file.toString(), null, false, entries, workload.entriesPerSecond());
   }
 
   @Override
