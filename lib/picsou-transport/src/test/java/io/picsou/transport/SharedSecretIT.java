@@ -121,7 +121,7 @@ class SharedSecretIT {
       await()
           .untilAsserted(() ->
               assertThat(sender.status())
-                  .contains("not found", "At " + address, "uses TLS, but this end does not"));
+                  .contains("not found", "is at " + address, "uses TLS, but this end does not"));
       assertThat(receiver.failure()).isNull();
     }
   }
