@@ -26,6 +26,9 @@ final class SegmentSnapshot {
     List<Part> parts = new ArrayList<>();
     if (Files.isDirectory(log)) {
       for (long base : bases(log)) {
+        if (Files.exists(Segments.trimmedFile(log, base))) {
+          parts.clear(); // A trim has deleted the segment before it, and leaves compressed ones.
+        }
         addIfPresent(Segments.file(log, base), base, format, parts);
       }
     } else {
@@ -54,7 +57,7 @@ final class SegmentSnapshot {
       long limit = stored.equals(file) ? bytes : Long.MAX_VALUE;
       parts.add(
           new Part(
-              file.toString(), () -> open(file, format), bytes, limit, new Anchor(base - 1, 0)));
+              stored.toString(), () -> open(file, format), bytes, limit, new Anchor(base - 1, 0)));
     } catch (NoSuchFileException e) {
       parts.clear(); // Segments are deleted oldest first, so the earlier ones are gone too.
     }

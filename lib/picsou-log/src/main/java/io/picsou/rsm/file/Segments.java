@@ -63,7 +63,7 @@ final class Segments {
   }
 
   /** Returns the file that identifies the deleted segment before a base. */
-  private static Path trimmedFile(Path log, long base) {
+  static Path trimmedFile(Path log, long base) {
     return log.resolve(file(log, base).getFileName() + ".previous");
   }
 

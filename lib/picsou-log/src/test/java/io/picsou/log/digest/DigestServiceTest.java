@@ -70,6 +70,8 @@ class DigestServiceTest {
   @Test
   void segmentsOfTextMayBeTrimmedAndCompressed() throws Exception {
     Files.createDirectory(file("copy"));
+    gzip(file("copy/00000000000000000001.log.gz"), lines(1, 5));
+    Files.createFile(file("copy/00000000000000000011.log.previous"));
     gzip(file("copy/00000000000000000011.log.gz"), lines(11, 20));
     Files.writeString(file("copy/00000000000000000021.log"), lines(21, 25) + "26");
     Files.writeString(file("log"), lines(1, 30));

@@ -6,6 +6,7 @@ import io.picsou.rsm.RsmException;
 import io.picsou.standby.pair.logs.LinkView;
 import io.picsou.standby.pair.logs.LogStatus;
 import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.LogAndCopy;
 import io.picsou.standby.pair.model.ProgressOutput;
 import io.picsou.standby.pair.planner.ConnectorPlanner;
 import io.picsou.standby.pair.planner.Goal;
@@ -83,11 +84,13 @@ public final class LogCatchUp {
         }
         if (fault.isExpired() || (stall.isExpired() && probation.isExpired())) {
           throw RsmException.fatal(
-              "%s%nThe connectors keep running. Fix the cause, and repeat this command."
+              "%s%nThe connectors keep running. Fix the cause, and repeat this command. To change %s or %s, first remove the link with picsou connect stop --remove."
                   .formatted(
                       problems.isEmpty()
                           ? "The copy does not catch up. " + status.lag()
-                          : String.join(System.lineSeparator(), problems)));
+                          : String.join(System.lineSeparator(), problems),
+                      LogAndCopy.LOG_PATH,
+                      LogAndCopy.COPY_PATH));
         }
         waiting.set(subject(status, problems, stall.elapsed()));
         Time.SYSTEM.sleep(

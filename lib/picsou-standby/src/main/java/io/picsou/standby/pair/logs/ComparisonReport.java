@@ -42,7 +42,9 @@ public final class ComparisonReport {
         String reason =
             results.containsKey(copy)
                 ? "no replica of the log can be read"
-                : copies.errors().getOrDefault(copy, "no running task writes it");
+                : copies
+                    .errors()
+                    .getOrDefault(copy, "its writer has failed or is stopped, or has no topic yet");
         fail("Copy %s cannot be compared: %s.".formatted(copy, reason));
       }
     }
