@@ -7,7 +7,7 @@ import io.picsou.etcd.replication.read.EtcdLogReader;
 import io.picsou.etcd.replication.read.EtcdOffset;
 import io.picsou.etcd.replication.read.EtcdReaderOptions;
 import io.picsou.rsm.RsmException;
-import io.picsou.standby.pair.model.ConnectorRole;
+import io.picsou.standby.pair.model.ConnectorType;
 import io.picsou.standby.pair.model.PairLink;
 import java.io.IOException;
 import java.time.Duration;
@@ -76,7 +76,7 @@ final class FakeLink implements AutoCloseable {
                 EtcdConfig.of(source).member(0),
                 new EtcdReaderOptions(
                     source.get("rsm.id"),
-                    link.substring(0, "a-to-b-".length()) + ConnectorRole.READER,
+                    link.substring(0, "a-to-b-".length()) + ConnectorType.ETCD_SOURCE,
                     0,
                     0,
                     Long.MAX_VALUE),
