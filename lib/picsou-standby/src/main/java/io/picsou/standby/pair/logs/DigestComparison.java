@@ -40,7 +40,7 @@ public final class DigestComparison {
   public record Range(long first, long last) {}
 
   /**
-   * What was found for one copy.
+   * The result of the comparison for one copy.
    *
    * @param equal the entries that equal those of the log, in order
    * @param difference the first entry that the copy has wrongly, lacks, or has too many
