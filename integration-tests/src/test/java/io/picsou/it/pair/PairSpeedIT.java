@@ -24,7 +24,7 @@ import io.picsou.etcd.replication.records.SnapshotMarker;
 import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
-import io.picsou.lab.bench.compare.Spread;
+import io.picsou.lab.bench.rounds.Spread;
 import io.picsou.lab.bench.workload.EtcdLoad;
 import io.picsou.lab.bench.workload.Payloads;
 import io.picsou.lab.bench.workload.TimedWrites;

@@ -4,7 +4,6 @@ import static com.google.common.base.Preconditions.checkArgument;
 
 import io.picsou.cli.process.Interruption;
 import io.picsou.cli.process.TemporaryFiles;
-import io.picsou.lab.bench.compare.Environment;
 import io.picsou.lab.bench.connect.ConnectBench;
 import io.picsou.lab.bench.connect.ConnectRound;
 import io.picsou.lab.bench.connect.EtcdBench;
@@ -18,6 +17,7 @@ import io.picsou.lab.bench.connect.Topology;
 import io.picsou.lab.bench.net.ControlNamespace;
 import io.picsou.lab.bench.net.Network;
 import io.picsou.lab.bench.net.ShapedNetwork;
+import io.picsou.lab.bench.rounds.Environment;
 import io.picsou.lab.bench.workload.Payloads;
 import java.io.IOException;
 import java.io.PrintWriter;

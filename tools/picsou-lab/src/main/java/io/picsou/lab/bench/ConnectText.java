@@ -1,10 +1,10 @@
 package io.picsou.lab.bench;
 
-import static io.picsou.lab.bench.compare.Rounding.twoDigits;
+import static io.picsou.lab.bench.rounds.Rounding.twoDigits;
 
-import io.picsou.lab.bench.compare.Spread;
 import io.picsou.lab.bench.connect.ConnectRound;
 import io.picsou.lab.bench.connect.Replicator;
+import io.picsou.lab.bench.rounds.Spread;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;

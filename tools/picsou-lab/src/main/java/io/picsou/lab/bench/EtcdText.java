@@ -2,7 +2,7 @@ package io.picsou.lab.bench;
 
 import static io.picsou.lab.bench.ConnectText.columns;
 import static io.picsou.lab.bench.ConnectText.median;
-import static io.picsou.lab.bench.compare.Rounding.twoDigits;
+import static io.picsou.lab.bench.rounds.Rounding.twoDigits;
 
 import io.picsou.lab.bench.connect.CpuMeter;
 import io.picsou.lab.bench.connect.EtcdResult;

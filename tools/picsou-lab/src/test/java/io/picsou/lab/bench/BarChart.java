@@ -1,6 +1,6 @@
 package io.picsou.lab.bench;
 
-import io.picsou.lab.bench.compare.Rounding;
+import io.picsou.lab.bench.rounds.Rounding;
 
 /**
  * An SVG with horizontal bars. A chart library would measure the machine's fonts, so its output

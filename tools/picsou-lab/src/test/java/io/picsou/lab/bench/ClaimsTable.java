@@ -1,7 +1,7 @@
 package io.picsou.lab.bench;
 
 import io.picsou.lab.bench.compare.CompareOptions;
-import io.picsou.lab.bench.compare.Rounding;
+import io.picsou.lab.bench.rounds.Rounding;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -7,7 +7,7 @@ import io.picsou.lab.bench.compare.CompareResult.Summary;
 import io.picsou.lab.bench.compare.CompareResult.SystemResult;
 import io.picsou.lab.bench.compare.Guarantee;
 import io.picsou.lab.bench.compare.RoundResult;
-import io.picsou.lab.bench.compare.Spread;
+import io.picsou.lab.bench.rounds.Spread;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

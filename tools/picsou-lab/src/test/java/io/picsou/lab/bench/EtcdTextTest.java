@@ -2,10 +2,10 @@ package io.picsou.lab.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.lab.bench.compare.Spread;
 import io.picsou.lab.bench.connect.EtcdResult;
 import io.picsou.lab.bench.connect.EtcdResult.Round;
 import io.picsou.lab.bench.connect.Replicator;
+import io.picsou.lab.bench.rounds.Spread;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;

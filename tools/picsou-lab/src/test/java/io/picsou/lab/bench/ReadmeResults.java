@@ -1,6 +1,6 @@
 package io.picsou.lab.bench;
 
-import static io.picsou.lab.bench.compare.Rounding.twoDigits;
+import static io.picsou.lab.bench.rounds.Rounding.twoDigits;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;

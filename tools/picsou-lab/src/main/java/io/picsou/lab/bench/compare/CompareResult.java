@@ -1,6 +1,8 @@
 package io.picsou.lab.bench.compare;
 
 import io.picsou.lab.bench.net.NetworkMeasurement;
+import io.picsou.lab.bench.rounds.Environment;
+import io.picsou.lab.bench.rounds.Spread;
 import java.util.List;
 import java.util.stream.Stream;
 

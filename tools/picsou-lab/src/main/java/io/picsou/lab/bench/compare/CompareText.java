@@ -7,6 +7,7 @@ import io.picsou.lab.bench.compare.CompareResult.SystemResult;
 import io.picsou.lab.bench.net.NetworkMeasurement;
 import io.picsou.lab.bench.net.NetworkShape;
 import io.picsou.lab.bench.net.WireBytes;
+import io.picsou.lab.bench.rounds.Rounding;
 import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;

@@ -6,6 +6,7 @@ import io.picsou.lab.bench.net.ControlNamespace;
 import io.picsou.lab.bench.net.NetworkMeasurement;
 import io.picsou.lab.bench.net.NetworkMeter;
 import io.picsou.lab.bench.net.ShapedNetwork;
+import io.picsou.lab.bench.rounds.Environment;
 import io.picsou.testkit.EtcdMembers;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -7,6 +7,7 @@ import io.picsou.lab.bench.replica.HostSample;
 import io.picsou.lab.bench.replica.ReplicaHost;
 import io.picsou.lab.bench.replica.ReplicaReport;
 import io.picsou.lab.bench.replica.RolePlan;
+import io.picsou.lab.bench.rounds.Environment;
 import io.picsou.testkit.Host;
 import java.io.IOException;
 import java.nio.file.Path;

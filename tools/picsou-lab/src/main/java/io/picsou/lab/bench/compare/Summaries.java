@@ -5,6 +5,7 @@ import io.picsou.lab.bench.compare.CompareResult.Summary;
 import io.picsou.lab.bench.compare.CompareResult.SystemResult;
 import io.picsou.lab.bench.compare.RoundResult.Wire;
 import io.picsou.lab.bench.net.WireBytes;
+import io.picsou.lab.bench.rounds.Spread;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -1,7 +1,7 @@
 package io.picsou.lab.bench.connect;
 
-import io.picsou.lab.bench.compare.Spread;
 import io.picsou.lab.bench.connect.EtcdResult.Round;
+import io.picsou.lab.bench.rounds.Spread;
 import io.picsou.lab.bench.workload.EtcdLoad;
 import io.picsou.lab.bench.workload.EtcdServers;
 import io.picsou.lab.bench.workload.TimedWrites;

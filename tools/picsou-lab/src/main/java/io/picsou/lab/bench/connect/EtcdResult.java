@@ -1,6 +1,6 @@
 package io.picsou.lab.bench.connect;
 
-import io.picsou.lab.bench.compare.Spread;
+import io.picsou.lab.bench.rounds.Spread;
 import java.util.List;
 import java.util.Map;
 

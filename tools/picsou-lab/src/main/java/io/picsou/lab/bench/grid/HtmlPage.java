@@ -1,10 +1,10 @@
 package io.picsou.lab.bench.grid;
 
-import io.picsou.lab.bench.compare.Environment;
 import io.picsou.lab.bench.grid.Report.Claim;
 import io.picsou.lab.bench.grid.Report.Section;
 import io.picsou.lab.bench.grid.Report.Series;
 import io.picsou.lab.bench.grid.Report.Value;
+import io.picsou.lab.bench.rounds.Environment;
 import io.picsou.lab.demo.HtmlDocument;
 import java.io.IOException;
 import java.util.Base64;

@@ -5,9 +5,9 @@ import static com.google.common.base.Preconditions.checkArgument;
 import com.fasterxml.jackson.annotation.JsonProperty;
 import io.picsou.lab.bench.compare.CompareOptions.Timing;
 import io.picsou.lab.bench.compare.CompareResult;
-import io.picsou.lab.bench.compare.Environment;
 import io.picsou.lab.bench.compare.RoundResult;
-import io.picsou.lab.bench.compare.Spread;
+import io.picsou.lab.bench.rounds.Environment;
+import io.picsou.lab.bench.rounds.Spread;
 import java.util.List;
 import java.util.Locale;
 

@@ -1,10 +1,10 @@
 package io.picsou.lab.bench.grid;
 
-import io.picsou.lab.bench.compare.Environment;
 import io.picsou.lab.bench.grid.Graph.X;
 import io.picsou.lab.bench.grid.Graph.Y;
 import io.picsou.lab.bench.grid.PointResult.Kind;
 import io.picsou.lab.bench.grid.ResultStore.Damage;
+import io.picsou.lab.bench.rounds.Environment;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

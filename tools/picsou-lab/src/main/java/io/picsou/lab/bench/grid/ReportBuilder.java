@@ -1,13 +1,13 @@
 package io.picsou.lab.bench.grid;
 
-import io.picsou.lab.bench.compare.Environment;
-import io.picsou.lab.bench.compare.Spread;
 import io.picsou.lab.bench.grid.Graph.Y;
 import io.picsou.lab.bench.grid.PointResult.Kind;
 import io.picsou.lab.bench.grid.Report.Gap;
 import io.picsou.lab.bench.grid.Report.Section;
 import io.picsou.lab.bench.grid.Report.Series;
 import io.picsou.lab.bench.grid.Report.Value;
+import io.picsou.lab.bench.rounds.Environment;
+import io.picsou.lab.bench.rounds.Spread;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;

@@ -2,6 +2,7 @@ package io.picsou.lab.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.lab.bench.rounds.Environment;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

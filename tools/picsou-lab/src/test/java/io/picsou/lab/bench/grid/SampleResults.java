@@ -2,10 +2,10 @@ package io.picsou.lab.bench.grid;
 
 import io.picsou.lab.bench.compare.CompareOptions.Timing;
 import io.picsou.lab.bench.compare.CompareResult;
-import io.picsou.lab.bench.compare.Environment;
 import io.picsou.lab.bench.compare.RoundResult;
-import io.picsou.lab.bench.compare.Spread;
 import io.picsou.lab.bench.grid.PointResult.Kind;
+import io.picsou.lab.bench.rounds.Environment;
+import io.picsou.lab.bench.rounds.Spread;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;

@@ -1,4 +1,4 @@
-package io.picsou.lab.bench.compare;
+package io.picsou.lab.bench.rounds;
 
 import com.sun.management.OperatingSystemMXBean;
 import java.io.IOException;
@@ -6,6 +6,8 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.LocalDate;
+import java.time.ZoneOffset;
 
 /**
  * The machine and the build on which a comparison ran.
@@ -41,6 +43,20 @@ public record Environment(
         parts.length == 1 ? UNKNOWN : parts[1].replace(".dirty", "+"));
   }
 
+  /** Returns one line with the release, the date and the machine. */
+  public String text() {
+    return "Picsou %s (commit %s) on %s; %s CPUs (%s), %s GB of memory, %s, %s"
+        .formatted(
+            picsou,
+            commit,
+            LocalDate.ofInstant(Instant.parse(time), ZoneOffset.UTC),
+            cores,
+            cpu,
+            Math.round(memoryMegabytes / 1e3),
+            system,
+            jvm);
+  }
+
   private static String cpuModel() {
     try {
       return Files.readAllLines(Path.of("/proc/cpuinfo")).stream()
@@ -54,7 +70,7 @@ public record Environment(
   }
 
   /** Returns the size of the machine's memory, or 0 if it is unknown. */
-  static long totalMegabytes() {
+  public static long totalMegabytes() {
     return ManagementFactory.getOperatingSystemMXBean() instanceof OperatingSystemMXBean system
         ? system.getTotalMemorySize() / 1_000_000
         : 0;

@@ -1,4 +1,4 @@
-package io.picsou.lab.bench.compare;
+package io.picsou.lab.bench.rounds;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,4 +1,4 @@
-package io.picsou.lab.bench.compare;
+package io.picsou.lab.bench.rounds;
 
 import com.google.common.math.Quantiles;
 import java.util.List;
@@ -23,5 +23,12 @@ public record Spread(double median, double min, double max) {
     }
     return new Spread(
         Quantiles.median().compute(sorted), sorted.get(0), sorted.get(sorted.size() - 1));
+  }
+
+  /** Returns text such as "180 (140 to 200)". The range is left out if rounding hides it. */
+  public String text() {
+    String low = Rounding.twoDigits(min);
+    String high = Rounding.twoDigits(max);
+    return Rounding.twoDigits(median) + (low.equals(high) ? "" : " (" + low + " to " + high + ")");
   }
 }
