@@ -5,7 +5,7 @@ import org.apache.kafka.common.Metric;
 import org.apache.kafka.common.MetricName;
 
 /** Reads the network traffic of a Kafka client from its metrics. */
-final class ClientBytes {
+public final class ClientBytes {
   private static final String SENT = "outgoing-byte-total";
   private static final String RECEIVED = "incoming-byte-total";
 
@@ -18,7 +18,7 @@ final class ClientBytes {
 
   private ClientBytes() {}
 
-  static long sent(Map<MetricName, ? extends Metric> metrics) {
+  public static long sent(Map<MetricName, ? extends Metric> metrics) {
     return total(metrics, SENT);
   }
 

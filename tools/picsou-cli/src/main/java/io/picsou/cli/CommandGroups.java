@@ -21,7 +21,7 @@ final class CommandGroups {
   /** They also name the commands of {@link MoreCommands}, which may be absent. */
   private static final List<Group> GROUPS =
       List.of(
-          new Group("Try Picsou", List.of("demo")),
+          new Group("Try Picsou", List.of("demo", "compare")),
           new Group("Replicate through Kafka Connect", List.of("connect", "status")),
           new Group("Replicate without Kafka", List.of("mirror", "run")),
           new Group("Fail over etcd", List.of("promote", "rescue")),

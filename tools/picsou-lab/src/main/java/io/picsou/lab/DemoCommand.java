@@ -9,6 +9,10 @@ import io.picsou.cli.process.Interruption;
 import io.picsou.cli.process.ProgressDisplay;
 import io.picsou.cli.process.TemporaryFiles;
 import io.picsou.lab.bench.DemoComparison;
+import io.picsou.lab.bench.rounds.Results;
+import io.picsou.lab.compare.CompareOptions;
+import io.picsou.lab.compare.CompareReport;
+import io.picsou.lab.compare.KafkaComparison;
 import io.picsou.lab.demo.Demo;
 import io.picsou.lab.demo.DemoOptions;
 import io.picsou.lab.demo.DemoPage;
@@ -115,8 +119,8 @@ final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--compare",
       description =
-          "Afterwards, compare Picsou with the baseline strategies and plain Kafka. This"
-              + " takes about three more minutes.")
+          "First compare Picsou with plain Kafka, as picsou compare does, and at the end with the"
+              + " paper's other protocols. This takes about five more minutes.")
   private boolean compare;
 
   @Option(names = "--json", description = "Print the report as JSON.")
@@ -218,13 +222,16 @@ final class DemoCommand implements Callable<Integer> {
     }
     DemoPage content = new DemoPage();
     try {
+      Results kafka = compareWithKafka(directory, interruption, content);
       DemoReport report = runDemo(directory, interruption, content);
       DemoComparison.Result comparison = runComparison(directory, interruption, content);
       if (json) {
-        String text = toJson(report, comparison, html);
+        String text = toJson(report, kafka, comparison, html);
         print(out -> out.println(text));
       }
-      boolean ok = report.ok() && (comparison == null || comparison.problems().isEmpty());
+      boolean ok =
+          report.ok()
+              && (!compare || (kafka.problems().isEmpty() && comparison.problems().isEmpty()));
       return ok ? ExitCode.OK : ExitCode.SOFTWARE;
     } catch (IOException | InterruptedException | RuntimeException e) {
       content.addFailure(interruption.requested() ? "interrupted" : ErrorReport.describe(e));
@@ -276,7 +283,28 @@ final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  /** Runs the comparison, or returns null without {@code --compare}. */
+  /** Returns null without {@code --compare}. */
+  private Results compareWithKafka(Path directory, Interruption interruption, DemoPage content)
+      throws IOException, InterruptedException {
+    if (!compare) {
+      return null;
+    }
+    Path files = TemporaryFiles.create(directory, "kafka");
+    interruption.interruptThisThread();
+    Results results =
+        new KafkaComparison(new CompareOptions())
+            .run(spec.root().version()[0], files, spec.commandLine().getErr()::println);
+    TemporaryFiles.delete(files);
+    CompareReport report = new CompareReport(results);
+    content.addSection(report::addTo);
+    if (!json) {
+      print(report::print);
+      print(PrintWriter::println);
+    }
+    return results;
+  }
+
+  /** Compares the paper's protocols, or returns null without {@code --compare}. */
   private DemoComparison.Result runComparison(
       Path directory, Interruption interruption, DemoPage content)
       throws IOException, InterruptedException {
@@ -293,12 +321,14 @@ final class DemoCommand implements Callable<Integer> {
     return result;
   }
 
-  private static String toJson(DemoReport report, DemoComparison.Result comparison, Path html)
+  private static String toJson(
+      DemoReport report, Results kafka, DemoComparison.Result comparison, Path html)
       throws IOException {
     JsonMapper mapper = JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
     ObjectNode all = mapper.valueToTree(report);
     all.put("page", html.toString());
     if (comparison != null) {
+      all.set("kafka", mapper.valueToTree(kafka));
       all.set("comparison", mapper.valueToTree(comparison.details()));
     }
     return mapper.writeValueAsString(all);

@@ -2,6 +2,7 @@ package io.picsou.lab;
 
 import io.picsou.cli.MoreCommands;
 import io.picsou.lab.bench.BenchCommand;
+import io.picsou.lab.compare.CompareCommand;
 import java.util.List;
 import java.util.Map;
 import picocli.CommandLine;
@@ -10,7 +11,7 @@ import picocli.CommandLine;
 public final class LabCommands implements MoreCommands {
   @Override
   public List<Class<?>> commands() {
-    return List.of(DemoCommand.class, SimCommand.class, BenchCommand.class);
+    return List.of(DemoCommand.class, CompareCommand.class, SimCommand.class, BenchCommand.class);
   }
 
   @Override

@@ -31,7 +31,10 @@ class DemoTextTest {
     assertThat(page).doesNotContain("PROBLEM", "FAILED");
     assertThat(page).contains("<td>B replica 1</td>").contains("abcdef0123456789abcdef");
     assertThat(page).contains("1.000 before the kills, 1.100 overall");
-    assertThat(page).contains("<svg ", ">B replica 1 killed</text>", "50 entries/s");
+    assertThat(page).contains("<svg ", ">B replica 1 killed</text>", "killed; a prefix of A's");
+    assertThat(page)
+        .contains("in 2.0 s. After a warm-up of 1.0 s, the rate was 50 entries/s")
+        .doesNotContain("killed; identical");
     assertThat(page).contains("7 entries by A replica 3; accused by B replica 0, B replica 2");
     assertThat(page).contains("A summary.", "<td>12,000</td>");
   }
@@ -43,7 +46,7 @@ class DemoTextTest {
     content.addFailure("<it> broke");
     assertThat(content.end())
         .contains("1.000 before the kills", "FAILED:</strong> &lt;it&gt; broke")
-        .doesNotContain("Head to head")
+        .doesNotContain("protocols")
         .endsWith("</html>\n");
   }
 

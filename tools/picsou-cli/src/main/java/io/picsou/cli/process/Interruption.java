@@ -22,6 +22,7 @@ public final class Interruption {
   private final Thread hook = new Thread(this::onShutdown, "interruption");
   private volatile boolean requested;
   private volatile int exitCode = 1;
+  private volatile Thread worker;
 
   private Interruption() {}
 
@@ -42,6 +43,14 @@ public final class Interruption {
     return requested;
   }
 
+  /** Lets a signal also interrupt the calling thread, for work that waits instead of polling. */
+  public void interruptThisThread() throws InterruptedException {
+    worker = Thread.currentThread();
+    if (requested) {
+      throw new InterruptedException("interrupted");
+    }
+  }
+
   private void finish() {
     finished.countDown();
     if (!requested) {
@@ -59,6 +68,9 @@ public final class Interruption {
 
   private void onShutdown() {
     requested = true;
+    if (worker != null) {
+      worker.interrupt();
+    }
     try {
       if (finished.await(LIMIT_SECONDS, TimeUnit.SECONDS)) {
         Runtime.getRuntime().halt(StandardOutput.exitCode(exitCode));

@@ -1,5 +1,6 @@
 package io.picsou.cli.shim;
 
+import io.picsou.cli.process.OauthUrls;
 import io.picsou.cli.process.SettingWarnings;
 import io.picsou.runner.ConnectorFile;
 import io.picsou.runner.InvalidConfigurationException;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigException;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
@@ -16,8 +16,6 @@ import picocli.CommandLine.Spec;
 
 /** The options that configure a shim, which is a producer or consumer of the Kafka baseline. */
 final class ShimSettings {
-  private static final String ALLOWED_URLS = "org.apache.kafka.sasl.oauthbearer.allowed.urls";
-
   @Option(
       names = "--config",
       paramLabel = "FILE",
@@ -56,27 +54,11 @@ final class ShimSettings {
     if (bootstrap != null) {
       settings.put("bootstrap.servers", bootstrap);
     }
-    allowOauthUrls(settings);
+    OauthUrls.allow(settings);
     try {
       return parser.apply(settings);
     } catch (ConfigException e) {
       throw new InvalidConfigurationException(List.of(base.origin() + ": " + e.getMessage()));
-    }
-  }
-
-  /**
-   * Kafka's client refuses OAuth URLs unless a system property lists them, which protects services
-   * from their users' settings. Here, whoever runs the process has chosen the settings.
-   */
-  private static void allowOauthUrls(Map<String, String> settings) {
-    String urls =
-        settings.entrySet().stream()
-            .filter(each ->
-                each.getKey().matches(".*sasl\\.oauthbearer\\.(token|jwks)\\.endpoint\\.url"))
-            .map(each -> each.getValue().strip())
-            .collect(Collectors.joining(","));
-    if (!urls.isEmpty()) {
-      System.getProperties().putIfAbsent(ALLOWED_URLS, urls);
     }
   }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.Consumer;
 
 /**
  * The demo's report as a self-contained HTML page. Sections are added as they become available, so
@@ -23,11 +24,13 @@ public final class DemoPage {
   public void add(DemoReport report) {
     html.line("<section><h2>From A to B</h2>");
     html.line(
-        "<p>%,d entries (%.1f MB) were committed on cluster A, and delivered to B in %.1f s:"
-            + " %,.0f entries/s, %.1f MB/s, and %,.0f entries/s at peak.</p>",
+        "<p>%,d entries (%.1f MB) were committed on cluster A, and delivered to B in %.1f s."
+            + " After a warm-up of %.1f s, the rate was %,.0f entries/s or %.1f MB/s, including the"
+            + " pauses below. The best second had %,.0f entries.</p>",
         report.entries(),
         report.bytes() / 1e6,
         report.seconds(),
+        report.warm().seconds(),
         report.entriesPerSecond(),
         report.megabytesPerSecond(),
         report.bestEntriesPerSecond());
@@ -49,18 +52,23 @@ public final class DemoPage {
           "<p>Copies between the clusters per entry: %.3f before the kills, %.3f overall.</p>",
           report.copiesBeforeKill(), report.copiesInAll());
     }
-    verdict(report.problems(), "Every surviving log on B is byte-identical to A's.");
+    html.verdict(report.problems(), "Every surviving log on B is byte-identical to A's.");
     html.line("</section>");
     if (!report.logs().isEmpty()) {
       logs(report);
     }
   }
 
-  /** Adds the comparison with other systems. */
+  /** Lets another part of the demo add its section. */
+  public void addSection(Consumer<HtmlDocument> section) {
+    section.accept(html);
+  }
+
+  /** Adds the comparison with the paper's other protocols. */
   public void addComparison(String summary, List<List<String>> table, List<String> problems) {
-    html.line("<section><h2>Head to head</h2><p>%s</p>", HtmlDocument.escape(summary));
+    html.line("<section><h2>The paper's protocols</h2><p>%s</p>", HtmlDocument.escape(summary));
     html.table(table);
-    verdict(problems, "Every correct receiver had what its system guarantees.");
+    html.verdict(problems, "Every correct receiver had what its system guarantees.");
     html.line("</section>");
   }
 
@@ -86,19 +94,11 @@ public final class DemoPage {
               String.format(Locale.ROOT, "%,d", log.entries()),
               String.format(Locale.ROOT, "%,d", log.bytes()),
               log.sha256(),
-              (log.killed() ? "killed; " : "") + (log.identical() ? "identical" : "DIFFERENT")));
+              log.verdict()));
     }
     html.line("<section><h2>Logs</h2>");
     html.line("<p>A killed replica's log must be a prefix of A's.</p>");
     html.table(rows);
     html.line("</section>");
-  }
-
-  private void verdict(List<String> problems, String allIsWell) {
-    if (problems.isEmpty()) {
-      html.line("<p><strong>OK:</strong> %s</p>", allIsWell);
-    }
-    problems.forEach(
-        problem -> html.line("<p><strong>PROBLEM:</strong> %s</p>", HtmlDocument.escape(problem)));
   }
 }

@@ -79,7 +79,15 @@ public record DemoReport(
    * @param identical whether it equals A's log, or for a killed replica, a prefix of it
    */
   public record LogReport(
-      String replica, boolean killed, long entries, long bytes, String sha256, boolean identical) {}
+      String replica, boolean killed, long entries, long bytes, String sha256, boolean identical) {
+    /** Says how the log compares with A's. */
+    String verdict() {
+      if (killed) {
+        return "killed; " + (identical ? "a prefix of A's" : "DIFFERENT");
+      }
+      return identical ? "identical to A's" : "DIFFERENT";
+    }
+  }
 
   /** Returns true if all checks passed. */
   @JsonProperty

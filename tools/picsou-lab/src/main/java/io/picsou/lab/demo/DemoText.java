@@ -19,7 +19,7 @@ public final class DemoText {
         report.bytes() / 1e6);
     line(
         out,
-        "Throughput      %,.0f entries/s at peak; %,.0f entries/s, %.1f MB/s overall",
+        "Throughput      %,.0f entries/s at peak; %,.0f entries/s, %.1f MB/s after the warm-up",
         report.bestEntriesPerSecond(),
         report.entriesPerSecond(),
         report.megabytesPerSecond());
@@ -52,17 +52,13 @@ public final class DemoText {
   }
 
   private static void print(LogReport log, PrintWriter out) {
-    String verdict = log.identical() ? "identical to A's" : "DIFFERENT";
-    if (log.killed()) {
-      verdict = "killed; " + (log.identical() ? "a prefix of A's" : "DIFFERENT");
-    }
     line(
         out,
         "%s  %,9d entries  sha256 %s…  %s",
         log.replica(),
         log.entries(),
         log.sha256().substring(0, DIGEST_DIGITS),
-        verdict);
+        log.verdict());
   }
 
   private static void line(PrintWriter out, String format, Object... arguments) {

@@ -33,6 +33,19 @@ public final class HtmlDocument {
     html.append(String.format(Locale.ROOT, format, arguments)).append('\n');
   }
 
+  /** Adds a paragraph of text. */
+  public void paragraph(String text) {
+    line("<p>%s</p>", escape(text));
+  }
+
+  /** Adds each problem, or else the sentence that says what was verified. */
+  public void verdict(List<String> problems, String verified) {
+    if (problems.isEmpty()) {
+      line("<p><strong>OK:</strong> %s</p>", escape(verified));
+    }
+    problems.forEach(problem -> line("<p><strong>PROBLEM:</strong> %s</p>", escape(problem)));
+  }
+
   /** Adds finished HTML. */
   void raw(String text) {
     html.append(text);

@@ -37,16 +37,21 @@ public record Installation(
               + "Set KAFKA_HOME to an installation of Kafka 3.7 or newer"
               + " (https://kafka.apache.org/downloads), or --kafka-libs to its libs directory.");
     }
-    if (System.getProperty(HOME) == null) {
-      throw missing("Start the demo with the picsou script, which knows where the plugins are.");
-    }
-    Path home = Path.of(System.getProperty(HOME));
+    Path home = home();
     return new Installation(
         kafkaLibs.toAbsolutePath(),
         program("etcd"),
         program("etcdctl"),
         home.resolve("picsou"),
         List.of(plugin(home, "picsou-connect-source"), plugin(home, "picsou-connect-sink")));
+  }
+
+  /** Returns the directory of the launcher. */
+  public static Path home() {
+    if (System.getProperty(HOME) == null) {
+      throw missing("Start this command with the picsou script, which knows where its files are.");
+    }
+    return Path.of(System.getProperty(HOME));
   }
 
   private static Path program(String name) throws IOException, InterruptedException {
