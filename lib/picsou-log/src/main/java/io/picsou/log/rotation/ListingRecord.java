@@ -20,6 +20,9 @@ import java.util.stream.Stream;
  * files, and 3 later ones up to the day 20821. The last earlier file was empty, and the one before
  * it had 0x1f40 bytes.
  *
+ * <p>While the source reads the current file, earlier files may be edited or restored. Once its own
+ * file has been rotated, other content under an earlier name fails the task.
+ *
  * @param earlierFiles the number of earlier files
  * @param earlier the content of the last of them, the oldest first
  * @param laterFiles the number of later rotated files that are not empty

@@ -14,7 +14,12 @@ import java.util.OptionalInt;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Finds the file and the byte at which a source resumes after an offset. Not thread-safe. */
+/**
+ * Finds the file and the byte at which a source resumes after an offset. Not thread-safe.
+ *
+ * <p>An offset can be in lines with which several files begin, such as a header. If its file has
+ * been compressed since then, only an earlier file with other lines can identify it.
+ */
 public final class StartFinder {
   private static final Logger LOG = LoggerFactory.getLogger(StartFinder.class);
 

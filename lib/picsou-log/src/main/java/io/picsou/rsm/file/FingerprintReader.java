@@ -14,6 +14,9 @@ import java.nio.file.Path;
 /**
  * Keeps the {@link LogFingerprint} of a growing log up to date, by reading the log's beginning
  * again each time that the fingerprint can grow. Not thread-safe.
+ *
+ * <p>It reads only the first file of a log, and only about {@link #MAX_BYTES} of it. If the first
+ * segment is gone, it knows only the fingerprint that a trim has saved.
  */
 final class FingerprintReader {
   /** Large entries give a shorter fingerprint, which still matches the longer one. */

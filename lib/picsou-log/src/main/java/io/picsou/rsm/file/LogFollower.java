@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
  * Follows a file or a directory of segments. All its state is one offset: after a restart, an I/O
  * error, a replacement of the file or the end of a segment, it opens and verifies the file for that
  * offset in the same way.
+ *
+ * <p>A replacement with the same bytes and segment boundaries is accepted. An offset without a
+ * checksum verifies only its position.
  */
 final class LogFollower extends PollingReader {
   private static final Logger LOG = LoggerFactory.getLogger(LogFollower.class);
