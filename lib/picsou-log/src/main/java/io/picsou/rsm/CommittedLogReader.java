@@ -11,6 +11,10 @@ import java.util.Map;
  *
  * <p>Only one thread may read. Any thread may call {@link #close}, which ends a waiting {@link
  * #read}.
+ *
+ * <p>In a Connect worker, {@link #read} and {@link #marks} run on another thread than the one that
+ * opens and closes the reader. A stopping task waits up to 2 s for them before it closes the
+ * reader.
  */
 public interface CommittedLogReader extends AutoCloseable {
   /**

@@ -28,6 +28,9 @@ import org.testcontainers.containers.GenericContainer;
 /**
  * Replaces the {@link DirectoryMount} where the engine does not see the directory. A thread copies
  * the directory's changes to the reader's worker, and the files of the writer's worker back.
+ *
+ * <p>A file that is created and deleted between two rounds never reaches the reader. Each changed
+ * file is read whole. The writer's worker gets the directory only as it was at the start.
  */
 final class DirectoryRelay {
   private static final long POLL_MILLIS = 250;

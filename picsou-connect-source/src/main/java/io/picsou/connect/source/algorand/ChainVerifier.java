@@ -13,6 +13,15 @@ import java.util.TreeMap;
 /**
  * Verifies each block, and that it follows the previous one. It tracks the hashes by which the same
  * chain is recognized after a restart of the reader or the node.
+ *
+ * <p>A block must continue the hash chain of the same network, and its transactions must match the
+ * commitment in its header. Its certificate must name its round and hash, unless the network is in
+ * development mode and has empty certificates. Its encoding must be canonical, so that one header
+ * has exactly one payload. The votes are not verified, because the voters' stakes and keys are in
+ * the node's ledger and not in its blocks.
+ *
+ * <p>A restarted reader may notice a recreated network only when that network reaches its round,
+ * but it never delivers one of its blocks.
  */
 final class ChainVerifier {
   static final String GENESIS_HASH = "genesis_hash";

@@ -20,6 +20,10 @@ import org.slf4j.LoggerFactory;
  * Decides from the stored offsets where each prefix starts, and refuses settings with which the
  * topic would become wrong. An offset without {@link Coverage} is taken to match the settings.
  *
+ * <p>A prefix that is added again resumes from its offset. A capture that has skipped its snapshot
+ * takes it once the snapshot mode asks for one. A change of a transformation that rewrites no
+ * records, or between a named converter and the worker's default, only causes a warning.
+ *
  * @param starts one for each configured prefix
  * @param isListed whether the stored {@link PrefixList} is up to date
  * @param used the prefixes that are configured or have an offset, except for the empty one

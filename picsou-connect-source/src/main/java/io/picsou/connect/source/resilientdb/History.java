@@ -12,6 +12,10 @@ import java.util.Map;
  * has no ID, and its batches are not chained. New batches are therefore accepted only in a run that
  * starts with a known one, the anchor. Immutable.
  *
+ * <p>An offset stores the history in three optional Base64 fields. {@code hash} belongs to the last
+ * batch. {@code first_batch} and {@code last_batch} have the number and the hash of the origin and
+ * the anchor. Without these fields, any cluster is accepted.
+ *
  * @param last the sequence number of the last batch
  * @param anchor the last batch that is not a no-op, or else the last no-op; null if no hash is
  *     known

@@ -13,6 +13,10 @@ import java.util.Map;
  * Copies of other replicas' logs, which supply the batches that the local log lacks. Only the
  * replica that wrote a log has verified its signatures, so a Byzantine peer can forge one. A batch
  * is therefore accepted only if f + 1 logs have it. Other threads may call only {@link #close}.
+ *
+ * <p>Each of those logs must also have the last batch that was read, but may lack earlier files.
+ * The source cannot check that the copies come from different replicas. If the copies are refreshed
+ * within the stall timeout, gaps close without a failure.
  */
 final class PeerLogs implements AutoCloseable {
   private final Membership members;

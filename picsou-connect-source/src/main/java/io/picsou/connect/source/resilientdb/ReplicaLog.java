@@ -11,6 +11,10 @@ import org.slf4j.LoggerFactory;
  * Finds the committed batches in the write-ahead log, in which a replica stores the consensus
  * messages that it receives. If the files are replaced, it forgets all messages and reads them
  * again, so that a run of batches never spans two sets of files.
+ *
+ * <p>Byzantine replicas cannot forge a quorum of commits, but they can stop the reader. It holds at
+ * most {@link #MAX_WAITING} bytes of messages about batches that it cannot deliver yet, and treats
+ * more as a gap.
  */
 final class ReplicaLog implements BatchSource {
   private static final Logger LOG = LoggerFactory.getLogger(ReplicaLog.class);

@@ -22,6 +22,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Reads the batches that a ResilientDB cluster has committed: entry k is the batch that the cluster
  * gave the number k, its payload the batch as a proxy signed it.
+ *
+ * <p>Read-only batches are entries too. A payload must match the hash in the commits or in the
+ * response to a query, but releases up to 1.7 respond without a hash.
  */
 final class ResilientDbLogReader implements CommittedLogReader {
   private static final Logger LOG = LoggerFactory.getLogger(ResilientDbLogReader.class);
