@@ -13,6 +13,9 @@ import java.util.stream.Stream;
  * Lets one command at a time change a pair's connectors, because workers have no transactions. A
  * link is locked in its target. A new copy removes the links of both directions, so it locks both
  * clusters. Not thread-safe.
+ *
+ * <p>The lock has a lease. If a command is killed or suspended, it normally expires after five
+ * seconds. {@code stop} takes no lock, because it must work without etcd.
  */
 final class ConnectorLock implements Replication.Lock {
   /** How long a disaster failover lets another command finish, which may hang at the lost side. */

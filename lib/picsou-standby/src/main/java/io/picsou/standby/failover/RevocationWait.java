@@ -12,6 +12,8 @@ import java.util.function.Supplier;
  * proposes revocations faster than a slow disk commits them. With thousands of them, every request
  * waits for that backlog and times out, even a login, so only the members' metrics show the
  * progress.
+ *
+ * <p>Each revocation is one commit, so 12,000 of them take over two minutes if an fsync takes 5 ms.
  */
 public final class RevocationWait {
   private static final Duration POLL = Duration.ofSeconds(2);

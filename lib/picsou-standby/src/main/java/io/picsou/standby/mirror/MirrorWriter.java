@@ -32,6 +32,9 @@ import java.util.Map;
  * Writes the mirrored range of the target, which belongs to the mirror alone. It never overwrites
  * the work of an instance that has taken over, or a foreign write: its calls then throw a {@link
  * TakenOverException} or a {@link ForeignKeysException}. Not thread-safe.
+ *
+ * <p>If the target is slow or far away, one transaction carries the changes of several revisions,
+ * up to 2,048 keys and 1.5 MB.
  */
 final class MirrorWriter implements AutoCloseable {
   /** Another instance has taken over the mirror. */

@@ -25,6 +25,9 @@ import java.util.function.ToLongFunction;
  * every directory. Directories with a short lease have their own rounds after the others, so that
  * locks do not expire while the bulk of the keys is written.
  *
+ * <p>Restoring the order takes up to 1,000 consecutive commits, and up to five writes for each key.
+ * Without it, each key takes one write.
+ *
  * @param recreated the keys that must be deleted and created again. If any key of a directory is
  *     out of order, these include all of its keys
  * @param rounds all keys, grouped in the order in which they are written

@@ -19,6 +19,9 @@ import java.util.stream.Collectors;
  * <p>If a client writes a key just before the bulk transaction, the key keeps that value but gets
  * the lease. The verification then fails.
  *
+ * <p>The time still grows with the square of a lease's keys if their names exceed one request,
+ * which holds about 20,000 names of 50 bytes, or if the quota has no room for the second write.
+ *
  * @param sizes the number of keys of each large lease, by its ID at the source
  * @param deferred the keys of the leases that get a bulk transaction
  * @param bulkBytes the size of the operations in a bulk transaction

@@ -16,6 +16,8 @@ import java.util.concurrent.TimeUnit;
  * Checks once whether a member hangs, which means that it serves no linearizable read while another
  * member does. A slow network or the loss of the quorum affects all members alike, so neither
  * counts as a hang. Each read has a new connection, on which no large request delays it.
+ *
+ * <p>A long defragmentation does count as a hang.
  */
 final class HangCheck implements AutoCloseable {
   /**

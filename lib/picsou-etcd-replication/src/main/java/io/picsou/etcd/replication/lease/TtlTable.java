@@ -10,6 +10,8 @@ import java.util.regex.Pattern;
 /**
  * Encodes and decodes a map from lease IDs to granted TTLs. The IDs are hexadecimal and the TTLs
  * are in seconds, as in {@code 694d81:60,694d85:3600}.
+ *
+ * <p>A stored table is deleted when the last of its leases has ended.
  */
 public final class TtlTable {
   private static final Pattern ITEM = Pattern.compile("([0-9a-f]{1,16}):([1-9][0-9]{0,9})");

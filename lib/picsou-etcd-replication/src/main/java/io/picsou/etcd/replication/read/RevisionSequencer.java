@@ -32,6 +32,11 @@ import java.util.stream.Stream;
  * is the revision plus a <em>shift</em>. The shift initially follows from {@code
  * etcd.base.revision}, and changes only at the start of a snapshot. The result is deterministic, so
  * all replicas produce the same entries. Not thread-safe.
+ *
+ * <p>Revisions are contiguous only over the whole key space, so a reader watches all keys. A
+ * revision that changes no selected key becomes an entry without operations. A snapshot after a gap
+ * derives its shift from the clock, so that the new numbers, which have 16 digits, exceed all
+ * earlier ones.
  */
 public final class RevisionSequencer {
   private static final List<Header> START = List.of(new Header(Entry.START, null));

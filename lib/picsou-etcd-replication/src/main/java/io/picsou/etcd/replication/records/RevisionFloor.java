@@ -18,6 +18,9 @@ import java.util.List;
  * written again. Mod revisions only rise, so the record stays true whoever writes later. The stored
  * form is {@code v1 keys=5d0c1f3a above=1000000000001}.
  *
+ * <p>The record is ignored unless its own mod revision is above the floor too. Deleting it only
+ * makes a promotion slower.
+ *
  * @param key the key of the record
  * @param keys the range. The record does not apply to any other
  */

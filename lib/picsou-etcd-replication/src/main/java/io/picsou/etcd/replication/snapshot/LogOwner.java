@@ -14,6 +14,8 @@ import io.picsou.etcd.replication.codec.FieldWriter;
  *   v1 keys=5d0c1f3a base=1 restore=snapshot connector=source-0 shared
  * </pre>
  *
+ * <p>The record is ignored if the log's registration key is absent, or was created later.
+ *
  * @param connector the name of the connector, or empty for a reader outside of Connect
  * @param keys the digest of the log's key filter, as in a snapshot marker
  * @param baseRevision the setting {@code etcd.base.revision}

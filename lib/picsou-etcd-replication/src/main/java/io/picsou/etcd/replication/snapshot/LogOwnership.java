@@ -28,6 +28,8 @@ import io.picsou.etcd.replication.snapshot.SnapshotMarkerStore.State;
  * nothing for as long as its settings conflict with the record.
  *
  * <p>This class performs no I/O. Not thread-safe.
+ *
+ * <p>It cannot detect a conflict with a log whose sources have never written any of their keys.
  */
 final class LogOwnership {
   static final String OTHER_KEYS =

@@ -21,6 +21,9 @@ import org.slf4j.LoggerFactory;
  * contains the position, and a cluster that is restored from it falls short of it. All replicas
  * share it. If the user may not write that key, the position goes into the offsets instead. Not
  * thread-safe.
+ *
+ * <p>Before it stores a position, it extends the Raft log with transactions that write nothing.
+ * They show in etcd's metrics, but create no revisions.
  */
 public final class RaftRecorder {
   private static final Logger LOG = LoggerFactory.getLogger(RaftRecorder.class);

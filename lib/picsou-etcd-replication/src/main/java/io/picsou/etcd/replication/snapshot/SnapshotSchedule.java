@@ -18,6 +18,9 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Topics that retain one interval must always hold a complete snapshot. The interval therefore
  * spans from the start of one paced snapshot to the end of the next. Not thread-safe.
+ *
+ * <p>Two paced snapshots must thus fit into one interval. For example, if a snapshot takes an hour
+ * and ends at 12:00, the stored time is 10:00.
  */
 final class SnapshotSchedule {
   private static final Logger LOG = LoggerFactory.getLogger(SnapshotSchedule.class);

@@ -11,6 +11,8 @@ import io.picsou.etcd.replication.records.SinkKeys;
 /**
  * The history that a standby has, as its sink stores it with each checkpoint. Immutable.
  *
+ * <p>The stored key counts only if it was written in the same transaction as the checkpoint.
+ *
  * @param revision the source revision of the last applied entry
  * @param digest the {@link HistoryDigest} up to that entry
  * @param begun the digest after the next entry if a part of that may be applied, and otherwise

@@ -21,6 +21,9 @@ import java.util.function.Supplier;
  * Reads the {@link Anchor} and the {@link Lineage} of a log in its source cluster, and builds the
  * writes that change them. Each write is conditional on the anchor that it replaces.
  *
+ * <p>The stored lineage counts only if its last number directly precedes that of the current
+ * timeline.
+ *
  * @param replicated the log's key filter
  */
 public record TimelineStore(EtcdCaller source, SinkKeys keys, KeyIntervals replicated) {

@@ -19,6 +19,11 @@ import java.util.TreeSet;
  * configuration, but validation reveals its override policy and whether it can load zstd. Defaults
  * of the command that these forbid are dropped. What the pair file asks for is never dropped.
  *
+ * <p>If an override is dropped, the worker's own setting applies. With {@code auto.offset.reset} at
+ * {@code latest}, a new sink may wait for the next write before it reads the existing records, and
+ * at {@code none} it fails. Automatic commits would cover entries that were not delivered yet.
+ * Several requests in flight without idempotence can reorder entries, which fails the sink.
+ *
  * @param settings what to register
  * @param dropped the defaults that the workers forbid
  * @param withheld the reason for each {@link Tuning} that the connector does not get

@@ -16,6 +16,10 @@ import java.util.stream.Stream;
  * Chooses the most durable topic that Kafka accepts in a dry run of the worker's exact request. A
  * task would fail if the brokers were too few, or if a topic policy forbade one of the settings.
  * What the pair file sets is never changed.
+ *
+ * <p>A default of the brokers of three or more replicas stays. Otherwise it tries three replicas
+ * with {@code min.insync.replicas=2}. If a policy refuses a default of the command, it falls back
+ * to the brokers' value where that can work.
  */
 record NewTopicChoice(PairLink link, ConnectorRole source, TopicDryRun kafka) {
   static final String FACTOR = "topic.creation.default.replication.factor";

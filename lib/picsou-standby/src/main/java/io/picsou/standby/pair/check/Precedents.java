@@ -9,7 +9,12 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Finds the connector that shows which settings work at a side. Not thread-safe. */
+/**
+ * Finds the connector that shows which settings work at a side. Not thread-safe.
+ *
+ * <p>A planned failover keeps each side's compression, timeouts and rejected defaults, because they
+ * are known to work. The next {@code start} adds the defaults that are missing.
+ */
 public final class Precedents {
   /**
    * The registered connector from which a new configuration inherits its tuning.

@@ -7,7 +7,11 @@ import io.picsou.standby.pair.model.PairSide;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Checks that the endpoints of a side are one etcd cluster. Changes nothing. */
+/**
+ * Checks that the endpoints of a side are one etcd cluster. Changes nothing.
+ *
+ * <p>Only the members that have a quorum and answer promptly are compared.
+ */
 public final class SplitCheck {
   /** How long a silent member delays a command. */
   private static final Duration GRACE = Duration.ofSeconds(1);

@@ -31,6 +31,10 @@ import java.util.stream.Stream;
  * files again. They are written only after that record, so a deployment is safe at any time and in
  * any order. Old connectors run until then. They do no harm, because their checkpoint is fenced,
  * and a new link never has the name of their log.
+ *
+ * <p>For a new copy, the standby counts as incomplete from the comparison of its keys until the
+ * copy has ended. It keeps its keys meanwhile, but not the records of their leases. A link that
+ * stalls after Kafka has lost data gets a snapshot, because files cannot change offsets.
  */
 final class FileDeployment implements Deployment {
   private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);

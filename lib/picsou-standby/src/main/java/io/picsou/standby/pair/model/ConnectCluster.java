@@ -36,7 +36,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** The operations on connectors that the commands need, at the Connect cluster of one side. */
+/**
+ * The operations on connectors that the commands need, at the Connect cluster of one side.
+ *
+ * <p>A request is retried for two minutes, as during a rebalance, and for five if some workers are
+ * unreachable. A longer {@code --give-up} extends both times.
+ */
 public final class ConnectCluster {
   /** Longer than the 30 s for which a worker's Kafka clients wait for a silent broker. */
   private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(35);

@@ -40,6 +40,9 @@ import javax.net.ssl.SSLSession;
 /**
  * The REST client for the workers of one Connect cluster, any of which serves any request. Every
  * request has a deadline. Thread-safe.
+ *
+ * <p>It moves on to the next address after a connection error or a 5xx status, and if a worker is
+ * starting.
  */
 public final class ConnectClient {
   private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
