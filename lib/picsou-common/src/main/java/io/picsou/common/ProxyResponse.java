@@ -8,6 +8,11 @@ import java.util.regex.Pattern;
 
 /**
  * An HTTP status with which a proxy has answered in place of the server, as RFC 9110 defines it.
+ *
+ * <p>Callers repeat a request after a temporary status, and requests to Connect wait for {@code
+ * Retry-After}. After a permanent status, they try their other endpoints before they fail. If all
+ * endpoints of etcd answer 413, writers make their transactions smaller, and fail only if a single
+ * key does not fit.
  */
 public record ProxyResponse(int status) {
   private static final String TEXT = "a proxy has answered with HTTP status ";

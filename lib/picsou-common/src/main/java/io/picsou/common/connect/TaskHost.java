@@ -3,7 +3,11 @@ package io.picsou.common.connect;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Where a task runs: Connect may move it to any worker, but {@code picsou run} never does. */
+/**
+ * Where a task runs: Connect may move it to any worker, but {@code picsou run} never does.
+ *
+ * <p>A task assumes that it runs in a worker, unless its settings are marked as embedded.
+ */
 public final class TaskHost {
   /** The remedy for a task that runs on a worker without its file. */
   public static final String RULE =

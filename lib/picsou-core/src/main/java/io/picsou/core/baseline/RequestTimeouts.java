@@ -7,6 +7,8 @@ import io.picsou.core.protocol.LinkOptions;
  * a request's round-trip time or a pause in a sender's stream. An average would be too short,
  * because many frames arrive together in one batch. No timeout exceeds the maximum reordering
  * window, whatever the leader does. Not thread-safe.
+ *
+ * <p>A leader that keeps sending is not replaced, however slow it is.
  */
 final class RequestTimeouts {
   /**

@@ -2,7 +2,12 @@ package io.picsou.core.multipath;
 
 import io.picsou.core.entry.Frame;
 
-/** A run that is not QUACKed. It is kept after it has arrived, because receivers may lose it. */
+/**
+ * A run that is not QUACKed. It is kept after it has arrived, because receivers may lose it.
+ *
+ * <p>In this package, a run is the part of one stripe that a sender has read at once, and its
+ * <i>owner</i> is the sender that is responsible for it. The runs of vouching are unrelated.
+ */
 final class AssignedRun {
   final long first;
   final long last;

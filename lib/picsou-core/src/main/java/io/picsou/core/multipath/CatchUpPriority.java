@@ -8,6 +8,24 @@ package io.picsou.core.multipath;
  *
  * <p>All rates are relative to the <i>normal rate</i>: the entries that have crossed since the
  * receiver was last up to date, divided by that time.
+ *
+ * <p>A receiver gets priority only while all of these conditions hold:
+ *
+ * <ul>
+ *   <li>It was disconnected, and lacks at most two minutes of entries. This excludes a long outage,
+ *       and the loss of a long log.
+ *   <li>While it was connected, it did not lag for more than 5 s. This excludes a slow receiver.
+ *   <li>Its stake is above r, so it is not Byzantine.
+ *   <li>In a trial of 3 s, it has received entries, but its lag has shrunk at less than a quarter
+ *       of the normal rate. For most of the trial, the sender has had a backlog.
+ *   <li>With priority, its lag does shrink at that rate, with a tolerance of 16 s.
+ *   <li>Its last priority has been over for ten times as long as it lasted. This excludes a crash
+ *       loop.
+ * </ul>
+ *
+ * <p>Each sender decides on its own, but never holds back entries that another sender has passed.
+ * The catch-up thus takes longer if one sender is ahead, and has no priority if any running sender
+ * gives none.
  */
 final class CatchUpPriority {
   /** A receiver that lacks more than this much of the normal rate gets no priority. */

@@ -3,7 +3,7 @@
  *
  * <p>{@code Dispatcher} decides which sender owns each run. {@code PathScheduler} sends this
  * sender's runs over its paths, each of which has a {@code PathWindow}. Both learn of arrivals and
- * losses from {@code Feedback}, and avoid what has failed for the time of a {@code Backoff}.
+ * losses from {@code Feedback}, and avoid what has failed for the time of a {@code ResendBackoff}.
  * Timeouts come from {@code DeliveryEstimator}. {@code CatchUps} runs further instances of these
  * classes for old entries.
  */

@@ -12,6 +12,11 @@ import java.util.Arrays;
  * still has it then gets time to supply it. A Byzantine replica can therefore neither cause a skip
  * nor prevent one forever. The wait is short if all senders and receivers report that they lack the
  * entry, as on a new link whose first entries were already deleted.
+ *
+ * <p>The receiver acknowledges the entries that it skips, because senders would otherwise wait for
+ * them. A sender that still has the missing entries lists only the snapshot starts that it has read
+ * since it started. If r is above 0, the receiver may therefore skip to a later snapshot than
+ * necessary.
  */
 final class SkipRule {
   /** The usual minimum wait after enough senders have reported an entry as unavailable. */

@@ -14,5 +14,10 @@
  * <p>If replicas may be Byzantine, {@code SenderVouching} sends digests of the log, and {@code
  * ReceiverVouching} holds entries back until enough digests match. It uses {@code
  * EquivocationDetector} to find conflicting copies of an entry.
+ *
+ * <p>To follow a resend, start at {@code PicsouSender.onAck}, which passes each acknowledgment to
+ * the {@code Dispatcher}. Its tick lets the {@code PathScheduler} check this sender's entries, and
+ * then checks those of the other senders. Both ask {@code Feedback.isLost}, which counts the
+ * complaints.
  */
 package io.picsou.core.picsou;

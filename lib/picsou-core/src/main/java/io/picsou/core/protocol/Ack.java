@@ -4,6 +4,10 @@ package io.picsou.core.protocol;
  * An acknowledgment: the entries that one receiver has, as it reports them to senders and peers
  * (docs/protocol.md, section 5).
  *
+ * <p>With {@code picsou.acks=memory}, {@code durable} equals {@code held}. The φ-list then counts
+ * towards the QUACK too, unless replicas may be Byzantine, because the listed entries could be
+ * forged.
+ *
  * @param durable all entries up to this one survive a crash of the receiver; a QUACK counts this
  * @param held all entries up to this one have arrived; at least {@code durable}
  * @param phi the φ-list: bit i (in word i/64) is set if entry {@code held + 1 + i} has arrived too.

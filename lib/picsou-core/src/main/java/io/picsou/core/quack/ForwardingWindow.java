@@ -16,6 +16,10 @@ import java.util.Arrays;
  * starts at the first entry that has not, and holds what spreads within a target delay. It applies
  * only after acknowledgments have shown such a queue. On other links, the full send window keeps
  * the paths busy while a loss is repaired. Not thread-safe.
+ *
+ * <p>Receivers with a stake of r may claim an entry falsely, so the others that have it must form a
+ * quorum by themselves. A piece occupies its path until it has spread. Deadlines and the start of a
+ * catch-up allow for the time that the window needs to drain.
  */
 public final class ForwardingWindow {
   /** A forward that takes longer than this shows a queue. */

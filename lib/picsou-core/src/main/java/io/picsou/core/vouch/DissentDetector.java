@@ -14,6 +14,9 @@ import java.util.stream.IntStream;
 /**
  * Finds senders that vouch for other entries than the agreed ones. That reveals a log that differs
  * even if other senders transmit the differing entries. Not thread-safe.
+ *
+ * <p>A digest of another range than the agreed one is compared while the receiver verifies those
+ * entries, but not if it arrives later.
  */
 final class DissentDetector {
   /** How many agreed digests are kept for senders that vouch later than the others. */

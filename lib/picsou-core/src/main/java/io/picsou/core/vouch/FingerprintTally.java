@@ -21,6 +21,10 @@ import java.util.stream.IntStream;
  * <p>If the senders vote, a stake of r + 1 decides. Otherwise a majority does, and a sender's
  * entries wait for that decision. A minority decides only after a timeout, and only if nobody
  * contradicts it. Not thread-safe.
+ *
+ * <p>Receivers announce what they have adopted, and peers with a stake of r + 1 decide too. The
+ * fingerprint is kept only in memory. The receiver adds it to its records, and the sink compares it
+ * with the copy.
  */
 public final class FingerprintTally {
   private enum Timer {

@@ -14,6 +14,8 @@ import java.util.stream.IntStream;
  * <p>A log that lacks an entry is shifted from there on. Two such logs agree with each other again,
  * and would outvote a correct one. A correct sender is never outvoted, so ignoring these votes
  * costs no progress within the thresholds. Not thread-safe.
+ *
+ * <p>This state outlasts a restart of the sender, but not one of the receiver.
  */
 final class OutvotedSenders {
   /** The digest that one sender has contradicted, and which of its votes the receiver ignores. */

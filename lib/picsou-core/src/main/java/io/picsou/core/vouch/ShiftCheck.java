@@ -17,6 +17,10 @@ import java.util.Map;
  *
  * <p>The sender must match the last two verified entries. A shifted log could do that if lines
  * repeat, so neither may occur twice among the recent entries. Not thread-safe.
+ *
+ * <p>A receiver starts this check if delivery stalls without that sender's vote, and no sender
+ * contradicts it. A shifted log still passes if both lines recur at a greater distance than the
+ * recent entries cover.
  */
 final class ShiftCheck {
   /** The number of verified entries among which the last two must be unique. */

@@ -13,6 +13,8 @@ import java.util.function.LongPredicate;
  * Builds {@link Message.Vouch} messages from entries (docs/protocol.md, section 4). All replicas
  * start runs at the same entries, so their digests match. A flush also sends the digest of an
  * incomplete run, and a later flush sends the digest of the longer run. Not thread-safe.
+ *
+ * <p>The boundaries of a run depend on no state, so a sender can restart at any entry.
  */
 public final class VouchBuilder {
 

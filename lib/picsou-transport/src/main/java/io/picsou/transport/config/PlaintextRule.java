@@ -9,6 +9,8 @@ import java.util.Optional;
  * Decides whether an end of a link may run without TLS. Anyone who reaches a plaintext receiver can
  * write to the copy, and anyone on the path can read the log. So the link must stay on the loopback
  * interface, unless the user declares that something else protects it.
+ *
+ * <p>Host names are not resolved for this decision, because their addresses can change.
  */
 public final class PlaintextRule {
   private static final String ON_ONE_MACHINE =

@@ -6,6 +6,9 @@ import java.util.concurrent.TimeUnit;
  * Detects that data keeps arriving at receivers, although no batch is complete yet. That lasts for
  * minutes if a network slows down after its batches have grown. Only the driver thread may update
  * it.
+ *
+ * <p>For a limited time, such a transfer counts as progress for {@code picsou.stall.timeout.ms},
+ * {@code --until-idle} and {@code --give-up}.
  */
 final class SlowTransfer {
   /** Reports that are further apart belong to different transfers. */

@@ -7,6 +7,9 @@ import java.util.ArrayDeque;
 /**
  * The {@link LogTail} of what a receiver has delivered. It is computed only for a handshake, so
  * that delivery costs nothing. Only the driver thread may use this class once it has started.
+ *
+ * <p>With {@code picsou run}, a receiver reads the tail from its copy when it starts. It keeps the
+ * tail up to date unless the senders vote.
  */
 public final class DeliveredTail {
   /** Further frames are dropped, because they would keep their memory in use. */

@@ -12,6 +12,11 @@ import java.util.OptionalLong;
 /**
  * A sender's declaration that its log ends, and the receivers' answers (docs/protocol.md, "The end
  * of a log"). Only the driver thread may use this class, unless a method says otherwise.
+ *
+ * <p>The sender repeats the declaration on each connection, and withdraws it if the log grows. It
+ * waits for all connected receivers, so that a lagging one can catch up. It also waits for the
+ * receivers that it has never reached, during its first connect timeout and until it has reached
+ * one.
  */
 public final class EndDeclaration {
   /** The reason is null once the receivers have confirmed the end. */
