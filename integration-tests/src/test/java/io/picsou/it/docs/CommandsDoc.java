@@ -3,11 +3,13 @@ package io.picsou.it.docs;
 import io.picsou.cli.Picsou;
 import java.lang.reflect.Member;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -25,6 +27,9 @@ final class CommandsDoc {
           "RestLogin", "Connect login",
           "EtcdLogin$Source", "etcd login",
           "EtcdLogin$Target", "etcd target login");
+
+  /** The heading of the other options that several commands define identically. */
+  private static final String COMMON_OPTIONS = "Common options";
 
   private static final String INTRODUCTION =
       """
@@ -59,6 +64,7 @@ final class CommandsDoc {
 
   private final CommandSpec root = Picsou.commandLine().getCommandSpec();
   private final Map<String, List<ArgSpec>> sharedOptions = new TreeMap<>();
+  private final Set<String> commonOptions = new TreeSet<>();
   private final StringBuilder page;
 
   private CommandsDoc(String introduction) {
@@ -76,12 +82,28 @@ final class CommandsDoc {
     List<CommandSpec> commands =
         subcommands(root).filter(each -> !FOR_DEVELOPERS.contains(each.name())).toList();
     overview(commands);
-    commands.stream().flatMap(CommandsDoc::withSubcommands).forEach(this::section);
+    List<CommandSpec> all = commands.stream().flatMap(CommandsDoc::withSubcommands).toList();
+    findCommonOptions(all);
+    all.forEach(this::section);
+    page.append("## ").append(COMMON_OPTIONS).append("\n\n");
+    list(commonOptions.stream());
     sharedOptions.forEach((heading, options) -> {
       page.append("## ").append(heading).append("\n\n");
-      table("Option", options.stream().map(CommandsDoc::row));
+      list(options.stream().map(CommandsDoc::item));
     });
     return page.toString().stripTrailing() + "\n";
+  }
+
+  private void findCommonOptions(List<CommandSpec> commands) {
+    List<String> items =
+        commands.stream()
+            .flatMap(this::arguments)
+            .filter(each -> each.isOption() && sharedHeading(each).isEmpty())
+            .map(CommandsDoc::item)
+            .toList();
+    items.stream()
+        .filter(item -> Collections.frequency(items, item) > 1)
+        .forEach(commonOptions::add);
   }
 
   private String developerList() {
@@ -118,10 +140,10 @@ final class CommandsDoc {
   }
 
   private void overview(List<CommandSpec> commands) {
-    table("Command", commands.stream().map(CommandsDoc::link));
+    table("Command", commands.stream().map(CommandsDoc::row));
     page.append(
         "All commands have these options, and these exit codes unless they list others:\n\n");
-    table("Option", root.options().stream().map(CommandsDoc::row));
+    list(root.options().stream().map(CommandsDoc::item));
     exitCodes(root);
   }
 
@@ -134,16 +156,26 @@ final class CommandsDoc {
         page.append(markdown(paragraph)).append("\n\n");
       }
     }
-    links("Commands", subcommands(command).map(CommandSpec::qualifiedName));
+    links("Commands", subcommands(command).map(each -> link(each.name(), each.qualifiedName())));
     Map<String, List<ArgSpec>> byHeading =
         arguments(command).collect(Collectors.groupingBy(CommandsDoc::sharedHeading));
-    table("Argument", byHeading.getOrDefault("", List.of()).stream().map(CommandsDoc::row));
+    List<ArgSpec> own = byHeading.getOrDefault("", List.of());
     byHeading.remove("");
     sharedOptions.putAll(byHeading);
-    links("More options", byHeading.keySet().stream().sorted());
+    list(own.stream().filter(each -> !isCommon(each)).map(CommandsDoc::item));
+    Stream<String> common =
+        own.stream()
+            .filter(this::isCommon)
+            .map(each -> link("`" + ((OptionSpec) each).longestName() + "`", COMMON_OPTIONS));
+    Stream<String> logins = byHeading.keySet().stream().sorted().map(each -> link(each, each));
+    links("More options", Stream.concat(common, logins));
     if (!command.usageMessage().exitCodeList().equals(root.usageMessage().exitCodeList())) {
       exitCodes(command);
     }
+  }
+
+  private boolean isCommon(ArgSpec argument) {
+    return commonOptions.contains(item(argument));
   }
 
   /** Returns the heading under which a shared option is listed, or "" for any other argument. */
@@ -155,12 +187,16 @@ final class CommandsDoc {
     return SHARED_OPTIONS.getOrDefault(type.substring(type.lastIndexOf('.') + 1), "");
   }
 
-  /** Appends a paragraph of links to headings of this page, unless there are none. */
-  private void links(String label, Stream<String> headings) {
-    List<String> links = headings.map(each -> "[%s](#%s)".formatted(each, anchor(each))).toList();
-    if (!links.isEmpty()) {
-      page.append(label).append(": ").append(String.join(", ", links)).append(".\n\n");
+  /** Appends a paragraph of links, unless there are none. */
+  private void links(String label, Stream<String> links) {
+    String text = links.collect(Collectors.joining(", "));
+    if (!text.isEmpty()) {
+      page.append(label).append(": ").append(text).append(".\n\n");
     }
+  }
+
+  private static String link(String text, String heading) {
+    return "[%s](#%s)".formatted(text, anchor(heading));
   }
 
   private static String anchor(String heading) {
@@ -196,14 +232,14 @@ final class CommandsDoc {
     return String.join(" ", words);
   }
 
-  private static Map.Entry<String, String> link(CommandSpec command) {
+  private static Map.Entry<String, String> row(CommandSpec command) {
     String name = command.qualifiedName();
-    return Map.entry("[`%s`](#%s)".formatted(name, anchor(name)), summary(command));
+    return Map.entry(link("`" + name + "`", name), summary(command));
   }
 
-  private static Map.Entry<String, String> row(ArgSpec argument) {
+  private static String item(ArgSpec argument) {
     String name = argument instanceof OptionSpec option ? usage(option) : argument.paramLabel();
-    return Map.entry("`" + name + "`", String.join(" ", argument.description()));
+    return "* `%s`: %s\n".formatted(name, markdown(String.join(" ", argument.description())));
   }
 
   private static String usage(OptionSpec option) {
@@ -223,6 +259,14 @@ final class CommandsDoc {
 
   private static String sentence(String text) {
     return text.substring(0, 1).toUpperCase(Locale.ROOT) + text.substring(1) + ".";
+  }
+
+  /** Appends a list, unless it has no items. */
+  private void list(Stream<String> items) {
+    String body = items.collect(Collectors.joining());
+    if (!body.isEmpty()) {
+      page.append(body).append('\n');
+    }
   }
 
   /** Appends a table of two columns, unless it has no rows. The second column is plain text. */

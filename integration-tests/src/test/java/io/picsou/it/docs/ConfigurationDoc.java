@@ -16,13 +16,15 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 import org.apache.kafka.connect.connector.Connector;
 
 /**
  * Generates docs/configuration.md from the connectors' definitions. A setting that several
- * connectors define identically appears only once.
+ * connectors define identically appears only once, and so does a {@link SettingFamily}.
  */
 final class ConfigurationDoc {
   private static final String HEAD =
@@ -71,6 +73,8 @@ final class ConfigurationDoc {
 
       [Records and offsets](reference/records.md) describes what the connectors write to Kafka. The
       [glossary](reference/glossary.md) defines terms such as link, stake and stripe.
+
+      Each heading below names the connectors that have its settings. A setting accepts any text and is empty by default, unless its parentheses say otherwise.
       """;
 
   private static final String METRICS =
@@ -87,9 +91,6 @@ final class ConfigurationDoc {
       | sender, receiver | `io.picsou:type=sender,link="LINK",replica=0` |
       | sender-peer, receiver-peer | `io.picsou:type=sender-peer,link="LINK",replica=0,peer=receiver-1` |
       | position | `io.picsou:type=position,role="writer",name="NAME",log="LOG",topic="TOPIC",partition=0`, over JMX only. The role is `reader`, `receiver`, `sender` or `writer`. |
-
-      | Type | Metric | Description |
-      | --- | --- | --- |
       """;
 
   private static final List<Connector> CONNECTORS =
@@ -112,18 +113,50 @@ final class ConfigurationDoc {
     StringBuilder out = new StringBuilder(HEAD);
     sections()
         .forEach(
-            (group, tables) -> tables.forEach((names, rows) -> append(group, names, rows, out)));
-    out.append(METRICS);
-    for (MetricDescription each : MetricDescription.ALL) {
-      String types = String.join(", ", each.types());
-      out.append("| %s | `%s` | %s |\n".formatted(types, each.name(), each.text()));
+            (group, lists) -> lists.forEach((names, rows) -> append(group, names, rows, out)));
+    for (SettingFamily family : SettingFamily.values()) {
+      append(family, out);
     }
+    appendMetrics(out);
     return out.toString();
+  }
+
+  private static void appendMetrics(StringBuilder out) {
+    Map<String, List<String>> rowsByTypes = new LinkedHashMap<>();
+    for (MetricDescription each : MetricDescription.ALL) {
+      rowsByTypes
+          .computeIfAbsent(String.join(" and ", each.types()), types -> new ArrayList<>())
+          .add("* `%s`: %s\n".formatted(each.name(), each.text()));
+    }
+    out.append(METRICS);
+    rowsByTypes.forEach((types, rows) -> {
+      out.append("\n### Type ").append(types).append("\n\n");
+      rows.forEach(out::append);
+    });
   }
 
   private static void append(String group, String names, List<String> rows, StringBuilder out) {
     out.append("\n## ").append(group).append(": ").append(names).append("\n\n");
-    out.append("| Setting | Values | Default | Description |\n| --- | --- | --- | --- |\n");
+    rows.forEach(out::append);
+  }
+
+  private static void append(SettingFamily family, StringBuilder out) {
+    List<ConfigKey> keys =
+        CONNECTORS.stream()
+            .flatMap(ConfigurationDoc::keys)
+            .filter(key -> SettingFamily.of(key).equals(Optional.of(family)))
+            .toList();
+    List<String> prefixes = keys.stream().map(SettingFamily::prefix).distinct().toList();
+    List<String> rows = keys.stream().map(SettingFamily::row).distinct().toList();
+    long names = keys.stream().map(key -> key.name).distinct().count();
+    // A setting that one prefix lacks lowers the left side, and another definition adds a row.
+    if (names != (long) prefixes.size() * rows.size()) {
+      throw new IllegalStateException(family + " differs between the prefixes " + prefixes);
+    }
+    out.append("\n## ").append(family.heading()).append("\n\n");
+    out.append(
+        "Each of these settings needs the prefix `%s`.\n\n"
+            .formatted(String.join("` or `", prefixes)));
     rows.forEach(out::append);
   }
 
@@ -155,12 +188,20 @@ final class ConfigurationDoc {
   }
 
   private static List<SettingRow> rows(Connector connector) {
+    return keys(connector).map(ConfigurationDoc::row).distinct().toList();
+  }
+
+  private static SettingRow row(ConfigKey key) {
+    return SettingFamily.of(key)
+        .map(family -> family.reference(key))
+        .orElseGet(() -> SettingRow.of(key));
+  }
+
+  private static Stream<ConfigKey> keys(Connector connector) {
     Map<String, List<ConfigKey>> groups =
         connector.config().configKeys().values().stream()
             .collect(Collectors.groupingBy(key -> key.group));
     return connector.config().groups().stream()
-        .flatMap(group -> groups.get(group).stream().sorted(SettingRow.ORDER))
-        .map(SettingRow::of)
-        .toList();
+        .flatMap(group -> groups.get(group).stream().sorted(SettingRow.ORDER));
   }
 }

@@ -7,11 +7,12 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.ConfigKey;
 
 /**
- * One row of a table in docs/configuration.md.
+ * One item of a list in docs/configuration.md.
  *
  * @param group the heading under which the row appears
  * @param text the row in Markdown
@@ -29,14 +30,21 @@ record SettingRow(String group, String text) {
   private static final Pattern RANGE = Pattern.compile("\\[(-?\\d+),\\.\\.\\.(?:,(-?\\d+))?]");
 
   static SettingRow of(ConfigKey key) {
-    String text =
-        "| `%s` | %s | %s | %s |\n"
-            .formatted(key.name, values(key), defaultValue(key), cell(key.documentation));
-    return new SettingRow(key.group, text);
+    return new SettingRow(key.group, text(key, key.name, key.documentation));
   }
 
-  /** Describes the values that the setting accepts. */
-  static String values(ConfigKey key) {
+  /** Returns the row of a setting under the given name and description. */
+  static String text(ConfigKey key, String name, String description) {
+    String facts =
+        Stream.of(values(key), defaultValue(key))
+            .filter(fact -> !fact.isEmpty())
+            .collect(Collectors.joining("; "));
+    return "* `%s`%s: %s\n"
+        .formatted(name, facts.isEmpty() ? "" : " (" + facts + ")", markdown(description));
+  }
+
+  /** Describes the values that the setting accepts, or returns "" if it accepts any text. */
+  private static String values(ConfigKey key) {
     String validator = String.valueOf(key.validator);
     Matcher choice = CHOICE.matcher(validator);
     if (choice.matches()) {
@@ -51,8 +59,8 @@ record SettingRow(String group, String text) {
           : range.group(1) + " to " + range.group(2);
     }
     return switch (key.type) {
-      case STRING, CLASS -> "text";
-      case BOOLEAN -> "`true`, `false`";
+      case STRING, CLASS -> "";
+      case BOOLEAN -> "boolean";
       case SHORT, INT, LONG, DOUBLE -> "number";
       case LIST -> "list";
       case PASSWORD -> "password";
@@ -68,10 +76,10 @@ record SettingRow(String group, String text) {
         value instanceof List<?> list
             ? list.stream().map(String::valueOf).collect(Collectors.joining(","))
             : String.valueOf(value == null || key.type == ConfigDef.Type.PASSWORD ? "" : value);
-    return text.isEmpty() ? "" : "`" + text + "`";
+    return text.isEmpty() ? "" : "default `" + text + "`";
   }
 
-  private static String cell(String text) {
-    return text.replace("|", "\\|").replace('\n', ' ');
+  private static String markdown(String text) {
+    return text.replace("*", "\\*").replace('\n', ' ');
   }
 }
