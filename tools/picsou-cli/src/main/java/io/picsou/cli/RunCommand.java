@@ -97,13 +97,13 @@ final class RunCommand implements Callable<Integer> {
             .line());
     List<String> failed =
         pipeline.failures().stream().map(Pipeline.Failure::connector).distinct().toList();
-    if (stop.stuck() != null) {
-      say(stop.stuck());
+    if (stop.problem() != null) {
+      say(stop.problem());
     }
     if (!failed.isEmpty()) {
       say("these connectors have failed, for the reasons above: " + String.join(", ", failed));
     }
-    return failed.isEmpty() && stop.stuck() == null ? ExitCode.OK : ExitCode.SOFTWARE;
+    return failed.isEmpty() && stop.problem() == null ? ExitCode.OK : ExitCode.SOFTWARE;
   }
 
   /** Returns the bytes between the clusters, as the running endpoints of one type count them. */

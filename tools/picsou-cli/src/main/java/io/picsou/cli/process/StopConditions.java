@@ -21,7 +21,7 @@ public final class StopConditions {
       paramLabel = "SECONDS",
       description =
           "Stop when every source has reached its log, all records are acknowledged, and no"
-              + " new record has arrived for this long. Senders then declare the end of the log, and wait until the connected receivers confirm it. A receiver waits for that declaration. Failed connectors are ignored.")
+              + " new record has arrived for this long. Senders then declare the end of the log, and wait until the connected receivers confirm it. A receiver waits for that declaration. An earlier stop is a failure. Failed connectors are ignored.")
   private Double idleSeconds;
 
   @Option(
@@ -65,6 +65,9 @@ public final class StopConditions {
 
   /** Whether unfinished work has made no progress for the time of {@code --give-up}. */
   private boolean stuck;
+
+  /** Whether the last check has found the goal of {@code --until-idle} reached. */
+  private boolean complete;
 
   private String stuckReason = "not everything that was read is confirmed";
   private Object lastProgress;
@@ -152,16 +155,17 @@ public final class StopConditions {
                   each.getKey() + " cannot confirm a complete copy, because " + each.getValue())
               .collect(Collectors.joining("; "));
     }
-    return stuck
-        || endOfInput
-        || limitReached(seconds, now - startNanos)
-        || (isIdle && unconfirmed.isEmpty());
+    complete = isIdle && unconfirmed.isEmpty();
+    return stuck || complete || endOfInput || limitReached(seconds, now - startNanos);
   }
 
-  /** Returns the error message if {@code --give-up} has ended the command, and null otherwise. */
-  public String stuck() {
-    if (!stuck) {
+  /** Returns why the command has missed the goal of {@code --until-idle}, or null. */
+  public String problem() {
+    if (idleSeconds == null || complete) {
       return null;
+    }
+    if (!stuck) {
+      return "stopped before the end of the log, so a copy may be incomplete. Restart to resume";
     }
     return String.format(
         Locale.ROOT,

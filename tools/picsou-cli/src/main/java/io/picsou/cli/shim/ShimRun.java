@@ -100,7 +100,7 @@ final class ShimRun {
     }
     out.flush();
     Throwable failure = view.failure().get();
-    String problem = failure == null ? stop.stuck() : ErrorReport.describe(failure);
+    String problem = failure == null ? stop.problem() : ErrorReport.describe(failure);
     if (problem == null) {
       return ExitCode.OK;
     }

@@ -38,7 +38,26 @@ class StopConditionsTest {
     continuesDuring(101, 159, false);
 
     assertThat(metAt(160, false)).isTrue();
-    assertThat(conditions.stuck()).contains("60 s");
+    assertThat(conditions.problem()).contains("60 s");
+  }
+
+  @Test
+  void aSignalBeforeTheEndIsAFailure() {
+    unconfirmed = Map.of("receiver", "no sender has declared the end");
+    continuesDuring(0, 130, true);
+
+    assertThat(conditions.problem()).contains("may be incomplete");
+  }
+
+  @Test
+  void aTimeLimitIsAFailureOnlyIfTheEndWasWanted() {
+    StopConditions both = CommandLine.populateCommand(new StopConditions(), "--until-idle=9", "--for=0");
+    StopConditions timed = CommandLine.populateCommand(new StopConditions(), "--for=0");
+
+    assertThat(both.met("progress", false)).isTrue();
+    assertThat(both.problem()).contains("may be incomplete");
+    assertThat(timed.met("progress", false)).isTrue();
+    assertThat(timed.problem()).isNull();
   }
 
   @Test
@@ -79,7 +98,7 @@ class StopConditionsTest {
     unconfirmed = Map.of("receiver", "no sender has declared it");
     continuesDuring(0, 179, true);
     assertThat(metAt(180, true)).isTrue();
-    assertThat(conditions.stuck())
+    assertThat(conditions.problem())
         .contains("receiver cannot confirm a complete copy, because no sender has declared it");
   }
 
@@ -91,6 +110,6 @@ class StopConditionsTest {
     }
     unconfirmed = Map.of();
     assertThat(metAt(500, true)).isTrue();
-    assertThat(conditions.stuck()).isNull();
+    assertThat(conditions.problem()).isNull();
   }
 }
