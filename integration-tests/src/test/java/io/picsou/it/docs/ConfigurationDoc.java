@@ -112,8 +112,7 @@ final class ConfigurationDoc {
   static String text() {
     StringBuilder out = new StringBuilder(HEAD);
     sections()
-        .forEach(
-            (group, lists) -> lists.forEach((names, rows) -> append(group, names, rows, out)));
+        .forEach((group, lists) -> lists.forEach((names, rows) -> append(group, names, rows, out)));
     for (SettingFamily family : SettingFamily.values()) {
       append(family, out);
     }

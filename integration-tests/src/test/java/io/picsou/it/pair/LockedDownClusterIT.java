@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.picsou.cli.Picsou;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.it.fixtures.KafkaJvm;
+import io.picsou.it.fixtures.SecuredKafka;
 import io.picsou.it.fixtures.TestFiles;
 import io.picsou.it.pair.LockedDownSide.Policy;
 import java.io.IOException;

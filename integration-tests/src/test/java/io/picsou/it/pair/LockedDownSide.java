@@ -4,6 +4,7 @@ import io.picsou.common.local.LocalPorts;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.it.fixtures.KafkaJvm;
+import io.picsou.it.fixtures.SecuredKafka;
 import io.picsou.it.fixtures.TestFiles;
 import io.picsou.testkit.ConnectWorkers;
 import io.picsou.testkit.Host;

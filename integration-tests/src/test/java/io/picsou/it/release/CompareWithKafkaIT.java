@@ -1,39 +1,45 @@
 package io.picsou.it.release;
 
-import static io.picsou.it.release.Terminal.blocks;
 import static io.picsou.it.release.Terminal.quote;
+import static org.apache.kafka.common.acl.AclOperation.CREATE;
+import static org.apache.kafka.common.acl.AclOperation.DELETE;
+import static org.apache.kafka.common.acl.AclOperation.READ;
+import static org.apache.kafka.common.acl.AclOperation.WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-import io.picsou.common.local.LocalPorts;
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.KafkaProcess;
+import io.picsou.it.fixtures.SecuredKafka;
 import io.picsou.it.fixtures.TestFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Map;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.apache.kafka.common.acl.AccessControlEntry;
+import org.apache.kafka.common.acl.AclBinding;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.acl.AclPermissionType;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePattern;
+import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/**
- * Runs docs/guides/compare-with-kafka.md from the release archive, with free ports and a shorter
- * log.
- */
+/** Runs the comparisons with plain Kafka from the release archive, with short logs. */
 @Tag("slow")
 class CompareWithKafkaIT {
   private static final Path HOME =
       TestFiles.workDirectory(CompareWithKafkaIT.class).resolve("a user's files");
-  private static final long LINES = 20_000;
-  private static final long LOG_BYTES = LINES * 200;
-  private static final double IDLE_SECONDS = 30;
-
-  private record Summary(long entries, double seconds, long bytes) {}
-
-  private static String page;
+  private static final String PASSWORD = "pa$$word";
 
   @BeforeAll
   static void buildAndUnpackTheArchive() throws IOException {
@@ -44,48 +50,74 @@ class CompareWithKafkaIT {
         """
         %s ../dist
         tar -xzf ../dist/picsou-*.tar.gz --strip-components=1
-        sed -i.orig 's/:7400,/:%s,/; s/:7401$/:%s/' examples/file/*.properties
         """
-            .formatted(
-                quote(TestFiles.examples().resolveSibling("scripts/dist.sh")),
-                LocalPorts.next(),
-                LocalPorts.next()));
-    page = Files.readString(HOME.resolve("docs/guides/compare-with-kafka.md"));
+            .formatted(quote(TestFiles.examples().resolveSibling("scripts/dist.sh"))));
   }
 
   @Test
-  void bothSystemsCopyTheLogAndPrintComparableLines() throws IOException {
-    String output;
-    String repeated;
-    try (KafkaProcess kafka = KafkaProcess.shared()) {
-      String script = String.join("", blocks(page, "sh")).replace(" 1000000 ", " " + LINES + " ");
-      output = run("guide", 0, script.replace("localhost:9092", kafka.bootstrap()));
-      repeated =
-          run(
-              "same-topic",
-              0,
-              "cd compare-*/; ../picsou shim produce --config file-produce.properties"
-                  + " --set file.path=a-0.log --set replica=0 --until-idle 1");
+  void allSystemsCopyAGeneratedLogThroughNewBrokers() throws IOException {
+    String output =
+        run(
+            "generated",
+            0,
+            "./picsou compare --lines 200000 --rounds 1 --data data --page page.html --out out.json");
+
+    assertThat(output).contains("OK: Every copy was identical");
+    assertThat(HOME.resolve("page.html")).content().contains("<svg ", "Picsou with a vote");
+    assertThat(HOME.resolve("data")).isEmptyDirectory();
+    JsonNode systems =
+        new ObjectMapper().readTree(HOME.resolve("out.json").toFile()).get("systems");
+    assertThat(systems).hasSize(3);
+    for (JsonNode system : systems) {
+      JsonNode metrics = system.at("/rounds/0/metrics");
+      // The lines of 200 B compress to less than a third, and each crosses once.
+      assertThat(metrics.get("bytes that cross per entry").asDouble()).isBetween(50.0, 90.0);
+      assertThat(metrics).hasSizeGreaterThan(4).allMatch(value -> value.asDouble() > 0);
     }
+  }
 
-    assertThat(repeated).containsPattern("topic compare-\\d+ already has entry " + (LINES - 1));
-    Matcher plain = Pattern.compile("(\\d+) bytes crossed without the header").matcher(output);
-    assertThat(plain.find()).as(output).isTrue();
-    assertThat(Long.parseLong(plain.group(1)))
-        .isStrictlyBetween(
-            LOG_BYTES / 10,
-            summary(output, "kafka-sender-0").bytes() + summary(output, "kafka-sender-1").bytes());
-
-    for (String system : List.of("picsou", "kafka")) {
-      long crossed = 0;
-      for (int i = 0; i < 2; i++) {
-        Summary receiver = summary(output, system + "-receiver-" + i);
-        assertThat(receiver.entries()).as(output).isEqualTo(LINES);
-        assertThat(receiver.seconds()).as(output).isStrictlyBetween(0.0, IDLE_SECONDS);
-        crossed += summary(output, system + "-sender-" + i).bytes();
+  @Test
+  void aUsersLogCrossesSecuredBrokersAndNoTopicIsLeft() throws Exception {
+    String log = "\uFEFFfirst\r\n\r\n" + "é line\r\n".repeat(1000) + "no line feed";
+    Files.writeString(HOME.resolve("my log"), log);
+    KafkaJvm jvm = new KafkaJvm(TestFiles.kafkaLibs(), List.of());
+    try (SecuredKafka kafka = new SecuredKafka(HOME.resolveSibling("secured"), jvm)) {
+      kafka.createTopic("team.orders", 1, Map.of());
+      kafka.addUser("team", PASSWORD, allow("team.", CREATE, WRITE, READ, DELETE));
+      Properties client = new Properties();
+      client.putAll(kafka.client("team", PASSWORD));
+      try (var out = Files.newOutputStream(HOME.resolve("client.properties"))) {
+        client.store(out, null);
       }
-      assertThat(crossed).as("compressed bytes in %s", output).isBetween(LOG_BYTES / 10, LOG_BYTES);
+      String command =
+          "exec ./picsou compare 'my log' --command-config client.properties --rounds 1";
+
+      assertThat(run("refused", 1, command)).contains("Cannot create topic", "--topic-prefix");
+
+      command += " --topic-prefix team.compare --page own.html";
+      assertThat(run("secured", 0, command))
+          .contains("OK: ", "mutual TLS", "SASL_SSL", "too short")
+          .doesNotContain(PASSWORD);
+      assertThat(HOME.resolve("own.html")).content().doesNotContain(PASSWORD);
+      assertThat(Files.readString(HOME.resolve("my log"))).isEqualTo(log);
+      assertThat(kafka.topics()).containsExactly("team.orders");
+
+      try (Terminal terminal = new Terminal(HOME, "interrupted", command)) {
+        terminal.awaitOutput("round 1 of 1: Picsou with a vote");
+        terminal.awaitWhileAlive(() -> kafka.topics().size() > 1);
+        terminal.signal("TERM");
+        assertThat(terminal.awaitExit(1)).contains("interrupted; nothing was reported");
+      }
+      await().untilAsserted(() -> assertThat(kafka.topics()).containsExactly("team.orders"));
     }
+  }
+
+  private static List<AclBinding> allow(String prefix, AclOperation... operations) {
+    var topics = new ResourcePattern(ResourceType.TOPIC, prefix, PatternType.PREFIXED);
+    return Stream.of(operations)
+        .map(each -> new AccessControlEntry("User:team", "*", each, AclPermissionType.ALLOW))
+        .map(entry -> new AclBinding(topics, entry))
+        .toList();
   }
 
   @Test
@@ -116,20 +148,9 @@ class CompareWithKafkaIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"demo --compare", "bench compare"})
+  @ValueSource(strings = {"compare", "demo --compare", "bench compare"})
   void aMissingInstallationIsReportedAtOnce(String command) throws IOException {
     assertThat(run(command, 2, "KAFKA_HOME= ./picsou " + command)).contains("Set --kafka-libs");
-  }
-
-  /** Parses the closing line of a process by the form that the page shows. */
-  private static Summary summary(String output, String process) {
-    String form = blocks(page, "text").get(0).replaceAll("[A-Z]{4,}", "(?<$0>[0-9.]+)");
-    Matcher line = Pattern.compile(process + "\\.txt:" + form).matcher(output);
-    assertThat(line.find()).as("the line of %s in %s", process, output).isTrue();
-    return new Summary(
-        Long.parseLong(line.group("ENTRIES")),
-        Double.parseDouble(line.group("SECONDS")),
-        Long.parseLong(line.group("BYTES")));
   }
 
   private static String run(String name, int exitCode, String script) throws IOException {

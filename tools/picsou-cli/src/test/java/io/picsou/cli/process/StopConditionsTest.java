@@ -51,7 +51,8 @@ class StopConditionsTest {
 
   @Test
   void aTimeLimitIsAFailureOnlyIfTheEndWasWanted() {
-    StopConditions both = CommandLine.populateCommand(new StopConditions(), "--until-idle=9", "--for=0");
+    StopConditions both =
+        CommandLine.populateCommand(new StopConditions(), "--until-idle=9", "--for=0");
     StopConditions timed = CommandLine.populateCommand(new StopConditions(), "--for=0");
 
     assertThat(both.met("progress", false)).isTrue();

@@ -77,11 +77,10 @@ public final class KafkaComparison {
     notes.add(
         String.format(
             Locale.ROOT,
-            "In each of %d rounds, new processes copy a backlog of %,d %s (%,.1f MB), which gives the"
+            "In each round, new processes copy a backlog of %,d %s (%,.1f MB), which gives the"
                 + " rate and the CPU time. They then follow %,d lines/s, which gives the delay."
                 + " Finally, one sender is killed and started again at once. Every copy is compared"
                 + " with the log, byte for byte.",
-            parameters.rounds(),
             parameters.lines(),
             parameters.log() == null ? "generated JSON lines" : "lines of " + parameters.log(),
             parameters.bytes() / 1e6,

@@ -117,10 +117,10 @@ record LogDriver(
   private Map<String, Double> measureLoad(Replicas senders, Replicas receivers, Copies copies)
       throws IOException, InterruptedException {
     try (SteadyLoad load = new SteadyLoad(log, copies, options.load)) {
-      load.run(SETTLING_TIME);
-      List<Double> delays = load.run(LOAD_TIME);
+      load.run(0, SETTLING_TIME);
+      List<Double> delays = load.run(0, LOAD_TIME);
       senders.crashFirst();
-      double pauseMillis = Collections.max(load.run(LOAD_TIME));
+      double pauseMillis = Collections.max(load.run(load.linesOfAllSenders(), LOAD_TIME));
       double received = (double) receivers.stop() / (log.lines() + load.count());
       Map<String, Double> metrics = new LinkedHashMap<>();
       metrics.put(CROSSED, system.crossedBytes(received));

@@ -20,6 +20,11 @@ final class SteadyLoad implements AutoCloseable {
   /** A line that has not arrived yet, with the size of the log after it. */
   private record Pending(long end, long writtenNanos) {}
 
+  /** The stripes of up to three senders have at most this many lines, and this many bytes. */
+  private static final int STRIPES_LINES = 3 * 2048;
+
+  private static final int STRIPES_BYTES = 4 << 20;
+
   private final SourceLog log;
   private final Copies copies;
   private final int perSecond;
@@ -38,14 +43,26 @@ final class SteadyLoad implements AutoCloseable {
     this.size = log.bytes();
   }
 
-  /** Writes for a time, waits until the lines have arrived, and returns their delays in ms. */
-  List<Double> run(Duration time) throws IOException, InterruptedException {
-    long total = time.toSeconds() * perSecond;
+  /**
+   * Returns a number of lines of which every sender has a share. Picsou's senders take turns in
+   * stripes, so a slow load might not need a killed sender for many seconds.
+   */
+  long linesOfAllSenders() {
+    return Math.min(STRIPES_LINES, 3 + STRIPES_BYTES * log.lines() / log.bytes());
+  }
+
+  /**
+   * Writes for a time, waits until the lines have arrived, and returns their delays in ms.
+   *
+   * @param burst the number of lines that are written at once at the start
+   */
+  List<Double> run(long burst, Duration time) throws IOException, InterruptedException {
+    long total = burst + time.toSeconds() * perSecond;
     long begin = System.nanoTime();
     Queue<Pending> pending = new ArrayDeque<>();
     List<Double> delays = new ArrayList<>();
     while (delays.size() < total) {
-      long due = Math.min(total, 1 + (long) ((System.nanoTime() - begin) / 1e9 * perSecond));
+      long due = Math.min(total, burst + (long) ((System.nanoTime() - begin) / 1e9 * perSecond));
       append(Math.min(log.lines(), due - delays.size() - pending.size()), pending);
       long arrived = copies.poll();
       long now = System.nanoTime();

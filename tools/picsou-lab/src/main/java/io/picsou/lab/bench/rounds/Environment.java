@@ -45,7 +45,7 @@ public record Environment(
 
   /** Returns one line with the release, the date and the machine. */
   public String text() {
-    return "Picsou %s (commit %s) on %s; %s CPUs (%s), %s GB of memory, %s, %s"
+    return "%s (commit %s) on %s; %s CPUs (%s), %s GB of memory, %s, %s"
         .formatted(
             picsou,
             commit,
