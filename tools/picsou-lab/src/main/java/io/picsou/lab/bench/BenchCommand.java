@@ -1,11 +1,6 @@
 package io.picsou.lab.bench;
 
-import io.picsou.cli.Picsou;
-import io.picsou.cli.process.Interruption;
-import io.picsou.lab.bench.net.ControlNamespace;
-import java.util.List;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 
 /** {@code picsou bench}: the parent of all benchmark commands. */
 @Command(
@@ -20,13 +15,4 @@ import picocli.CommandLine.Model.CommandSpec;
       NetCommand.class,
       ReplicaCommand.class
     })
-public final class BenchCommand {
-  /**
-   * Runs the current command line again in a {@link ControlNamespace}, and returns its exit code.
-   */
-  static int runInControlNamespace(CommandSpec spec) throws Exception {
-    List<String> arguments = spec.root().commandLine().getParseResult().originalArgs();
-    return Interruption.guard(
-        interruption -> ControlNamespace.run(Picsou.class, arguments, interruption::requested));
-  }
-}
+public final class BenchCommand {}

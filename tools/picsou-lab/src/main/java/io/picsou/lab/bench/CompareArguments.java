@@ -105,31 +105,7 @@ final class CompareArguments {
               + " network namespace (Linux, as root). Default: no limit")
   private int nicMbit;
 
-  @Option(
-      names = "--pair-mbit",
-      paramLabel = "N",
-      defaultValue = "0",
-      description =
-          "Bandwidth from one replica to one replica of the other cluster, in Mbit/s (Linux,"
-              + " as root). Default: no limit")
-  private double pairMbit;
-
-  @Option(
-      names = "--line-mbit",
-      paramLabel = "N",
-      description =
-          "Bandwidth of one line that all traffic between the clusters shares, in Mbit/s (Linux, as root). Default: no limit")
-  private double lineMbit;
-
-  @Option(
-      names = "--rtt-ms",
-      paramLabel = "N",
-      defaultValue = "0",
-      description =
-          "Round-trip time between the clusters, in ms (Linux, as root). Default: no delay")
-  private int rttMillis;
-
-  @Mixin private TcpArguments tcp = new TcpArguments();
+  @Mixin private NetworkArguments network;
 
   @Option(
       names = "--bootstrap",
@@ -280,7 +256,7 @@ final class CompareArguments {
   }
 
   private Hosting hosting() {
-    Limits limits = new Limits(nicMbit, pairMbit, lineMbit, rttMillis, tcp.conditions());
+    Limits limits = network.limits(nicMbit);
     return new Hosting(each(limits.shaped()), javaOptions(limits), limits, bootstrap);
   }
 

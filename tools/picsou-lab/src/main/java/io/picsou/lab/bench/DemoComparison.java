@@ -2,8 +2,8 @@ package io.picsou.lab.bench;
 
 import io.picsou.cli.Picsou;
 import io.picsou.cli.process.Interruption;
-import io.picsou.cli.process.ProgressDisplay;
 import io.picsou.cli.status.Table;
+import io.picsou.core.strategy.Strategy;
 import io.picsou.lab.bench.compare.ClusterOptions;
 import io.picsou.lab.bench.compare.ClusterOptions.Preset;
 import io.picsou.lab.bench.compare.ClusterOptions.ThresholdOptions;
@@ -12,25 +12,29 @@ import io.picsou.lab.bench.compare.CompareOptions.Hosting;
 import io.picsou.lab.bench.compare.CompareOptions.Source;
 import io.picsou.lab.bench.compare.CompareOptions.Timing;
 import io.picsou.lab.bench.compare.CompareOptions.Workload;
-import io.picsou.lab.bench.compare.CompareResult;
-import io.picsou.lab.bench.compare.CompareText;
 import io.picsou.lab.bench.compare.Comparison;
-import io.picsou.lab.bench.compare.Contenders;
-import io.picsou.lab.bench.compare.RoundResult;
+import io.picsou.lab.bench.compare.SenderLoss;
 import io.picsou.lab.bench.replica.FaultMode;
+import io.picsou.lab.bench.rounds.Metrics;
+import io.picsou.lab.bench.rounds.Results;
+import io.picsou.lab.bench.rounds.Round;
 import io.picsou.lab.bench.rounds.Rounding;
+import io.picsou.lab.bench.rounds.SystemResult;
+import io.picsou.lab.bench.rounds.Workspace;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
 /**
- * The comparison of all systems that {@code picsou demo --compare} runs. It counts the traffic of a
- * fixed load, because a maximum throughput depends on the JIT compiler for several minutes.
+ * The comparison of the paper's protocols that {@code picsou demo --compare} runs. It counts the
+ * traffic of a fixed load, because a maximum throughput depends on the JIT compiler for several
+ * minutes.
  */
 public final class DemoComparison {
   /**
@@ -52,7 +56,9 @@ public final class DemoComparison {
   private static final int REPLICAS = 4;
   private static final int BYTES = 10_000;
   private static final int ENTRIES_PER_SECOND = 100;
-  private static final Timing TIMING = new Timing(0, 10, 1);
+
+  /** Counts need no warm-up, and 500 entries give them two digits. */
+  private static final Timing TIMING = new Timing(0, 5, 1);
 
   private static final String METHOD =
       String.format(
@@ -78,15 +84,13 @@ public final class DemoComparison {
           "LL",
           "leader to leader",
           "OTU",
-          "leader to a quorum",
-          "KAFKA",
-          "three brokers, acks=all");
+          "leader to a quorum");
 
   private DemoComparison() {}
 
-  static CompareOptions options() {
+  private static CompareOptions options() {
     return new CompareOptions(
-        Contenders.names(),
+        Arrays.stream(Strategy.values()).map(Strategy::name).toList(),
         new ClusterOptions(
             REPLICAS,
             REPLICAS,
@@ -103,49 +107,36 @@ public final class DemoComparison {
   /** Runs the comparison, with a directory for its temporary files. */
   public static Result run(String version, Path directory, Interruption interruption)
       throws IOException, InterruptedException {
-    CompareOptions options = options();
-    try (ProgressDisplay progress =
-        ProgressDisplay.start("measured ms", Comparison.total(options).toMillis())) {
-      Comparison.Watch watch =
-          (what, done) -> {
-            progress.to(done.toMillis());
-            if (interruption.requested()) {
-              throw new InterruptedException("interrupted");
-            }
-          };
-      Comparison comparison = new Comparison(options, Picsou.class, version, directory, watch);
-      return result(comparison.withCeiling(false).withSenderLoss().run());
-    }
+    Comparison comparison =
+        new Comparison(options(), Picsou.class, version, System.err::println)
+            .withCeiling(false)
+            .withSenderLoss();
+    return result(Workspace.run(directory, interruption, comparison::run));
   }
 
-  static Result result(CompareResult measured) {
+  static Result result(Results measured) {
     StringWriter text = new StringWriter();
     PrintWriter out = new PrintWriter(text, true);
     List<List<String>> table = table(measured);
     out.printf("%s%n%n", METHOD);
     Table.print(table, 2, out);
     out.println();
-    CompareText.verdict(measured, out);
+    measured.printVerdict(out);
     return new Result(text.toString(), METHOD, table, measured.problems(), measured);
   }
 
-  private static List<List<String>> table(CompareResult measured) {
+  private static List<List<String>> table(Results measured) {
     List<List<String>> rows = new ArrayList<>();
     rows.add(List.of("system", "design", "copies", "from the busiest sender", "if a sender stops"));
-
-    for (CompareResult.SystemResult system : measured.systems()) {
-      RoundResult round = system.rounds().get(0);
+    for (SystemResult system : measured.systems()) {
+      Round round = system.rounds().get(0);
       rows.add(
           List.of(
               system.name(),
               DESIGNS.get(system.name()),
-              Rounding.twoDigits(round.wire().copies()),
-              Rounding.twoDigits(round.wire().busiestSender()),
-              switch (round.senderLoss()) {
-                case CONTINUES -> "continues";
-                case LOSES_ENTRIES -> "loses entries";
-                case STALLS -> "stalls";
-              }));
+              Rounding.twoDigits(round.metrics().get(Metrics.COPIES)),
+              Rounding.twoDigits(round.metrics().get(Comparison.BUSIEST_SENDER)),
+              SenderLoss.of(round).text()));
     }
     return rows;
   }

@@ -2,7 +2,6 @@ package io.picsou.lab.bench;
 
 import io.picsou.cli.Picsou;
 import io.picsou.cli.process.Interruption;
-import io.picsou.cli.process.ProgressDisplay;
 import io.picsou.lab.bench.compare.CompareOptions.Timing;
 import io.picsou.lab.bench.grid.ComparisonRunner;
 import io.picsou.lab.bench.grid.Graph;
@@ -13,6 +12,7 @@ import io.picsou.lab.bench.grid.PointResult;
 import io.picsou.lab.bench.grid.PointRunner;
 import io.picsou.lab.bench.grid.ResultStore;
 import io.picsou.lab.bench.grid.SimulatedRunner;
+import io.picsou.lab.bench.rounds.Workspace;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Spec;
           + " testbed, with 15 Gbit/s and 8 vCPUs per replica. This allows more replicas than"
           + " one machine can run."
     })
-final class GridCommand implements Callable<Integer> {
+final class GridCommand implements Callable<Integer>, GridRun.Watch {
   private static final Timing THOROUGH = new Timing(3, 10, 3);
   private static final Timing QUICK = new Timing(2, 3, 1);
   private static final Timing VIRTUAL = new Timing(3, 2, 1);
@@ -101,6 +101,8 @@ final class GridCommand implements Callable<Integer> {
 
   @Spec private CommandSpec spec;
 
+  private int finished;
+
   @Override
   public Integer call() throws Exception {
     List<Graph> graphs = graphs();
@@ -116,7 +118,9 @@ final class GridCommand implements Callable<Integer> {
 
   private PointRunner runner() {
     String version = spec.root().version()[0];
-    return simulated ? new SimulatedRunner(version) : new ComparisonRunner(Picsou.class, version);
+    return simulated
+        ? new SimulatedRunner(version)
+        : new ComparisonRunner(Picsou.class, version, this::running);
   }
 
   private List<Graph> graphs() {
@@ -165,9 +169,8 @@ final class GridCommand implements Callable<Integer> {
         GridRun.points(graphs, runner.kind()).stream().filter(this::wanted).toList();
     require(!points.isEmpty(), "there is no such point that can have results; see --list");
     ResultStore store = new ResultStore(directory);
-    GridWatch watch = new GridWatch(interruption, out(), spec.commandLine().getErr());
     try (ResultStore.Lock lock = store.lock()) {
-      GridRun run = new GridRun(store, runner, timing, watch);
+      GridRun run = new GridRun(store, runner, timing, this);
       List<Point> missing = run.missing(points);
       Duration total = run.total(missing);
       out()
@@ -175,21 +178,20 @@ final class GridCommand implements Callable<Integer> {
               "%s points, %s of them there already; the others take about %s%n",
               points.size(), points.size() - missing.size(), GridText.duration(total));
       out().flush();
-      return measure(run, missing, watch, total);
+      return measure(run, missing, interruption);
     }
   }
 
-  private int measure(GridRun run, List<Point> missing, GridWatch watch, Duration total)
+  private int measure(GridRun run, List<Point> missing, Interruption interruption)
       throws IOException {
     List<PointResult> failed;
-    try (ProgressDisplay progress = ProgressDisplay.start("bench run", total.toSeconds())) {
-      watch.show(progress);
-      failed = run.run(missing);
+    try {
+      failed = Workspace.run(null, interruption, files -> run.run(missing, files));
     } catch (InterruptedException e) {
       out()
           .printf(
               "interrupted after %s of %s points; run it again to resume%n",
-              watch.finished(), missing.size());
+              finished, missing.size());
       out().flush();
       return ExitCode.SOFTWARE;
     }
@@ -198,6 +200,23 @@ final class GridCommand implements Callable<Integer> {
     out().printf("done; 'picsou bench report --results %s' plots the results%n", directory);
     out().flush();
     return failed.isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
+  }
+
+  @Override
+  public void damaged(String message) {
+    running(message + "; it will be measured again");
+  }
+
+  @Override
+  public void running(String what) {
+    spec.commandLine().getErr().println(what);
+  }
+
+  @Override
+  public void finished(PointResult result) {
+    finished++;
+    out().println(GridText.line(result));
+    out().flush();
   }
 
   private PrintWriter out() {

@@ -7,6 +7,8 @@ import io.picsou.lab.bench.grid.Point;
 import io.picsou.lab.bench.grid.PointResult;
 import io.picsou.lab.bench.grid.PointResult.Kind;
 import io.picsou.lab.bench.grid.PointRunner;
+import io.picsou.lab.bench.rounds.Metrics;
+import io.picsou.lab.bench.rounds.Round;
 import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.List;
@@ -61,8 +63,8 @@ final class GridText {
         Locale.ROOT,
         "%-44s %,14.1f entries/s %,10.1f MB/s",
         result.point().name(),
-        result.summary().entriesPerSecond().median(),
-        result.summary().megabytesPerSecond().median());
+        result.spread(Round.RATE).orElseThrow().median(),
+        result.spread(Metrics.MEGABYTES).orElseThrow().median());
   }
 
   static String duration(Duration time) {

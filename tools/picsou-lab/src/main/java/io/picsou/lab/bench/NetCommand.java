@@ -44,30 +44,7 @@ final class NetCommand implements Callable<Integer> {
       description = "Bandwidth of each host in each direction, in Mbit/s. Default: no limit")
   private int nicMbit;
 
-  @Option(
-      names = "--pair-mbit",
-      paramLabel = "N",
-      defaultValue = "0",
-      description =
-          "Bandwidth from one host to one host in the other region, in Mbit/s. Default: no"
-              + " limit")
-  private double pairMbit;
-
-  @Option(
-      names = "--line-mbit",
-      paramLabel = "N",
-      description =
-          "Bandwidth of one line that all traffic between the regions shares, in Mbit/s. Default: no limit")
-  private double lineMbit;
-
-  @Option(
-      names = "--rtt-ms",
-      paramLabel = "N",
-      defaultValue = "0",
-      description = "Round-trip time between the regions, in ms. Default: ${DEFAULT-VALUE}")
-  private int rttMillis;
-
-  @Mixin private TcpArguments tcp = new TcpArguments();
+  @Mixin private NetworkArguments links;
 
   @Option(names = "--json", description = "Print the results as JSON.")
   private boolean json;
@@ -97,13 +74,7 @@ final class NetCommand implements Callable<Integer> {
 
   private NetworkShape shape() {
     try {
-      return new NetworkShape(
-          List.of(names("a"), names("b")),
-          nicMbit,
-          pairMbit,
-          lineMbit,
-          rttMillis,
-          tcp.conditions());
+      return links.limits(nicMbit).shape(names("a"), names("b"));
     } catch (IllegalArgumentException e) {
       throw new ParameterException(spec.commandLine(), e.getMessage());
     }

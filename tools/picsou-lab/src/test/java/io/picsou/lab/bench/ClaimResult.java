@@ -3,25 +3,23 @@ package io.picsou.lab.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.lab.bench.compare.CompareOptions;
-import io.picsou.lab.bench.compare.CompareResult;
+import io.picsou.lab.bench.rounds.Results;
+import io.picsou.lab.bench.rounds.Round;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
 /** One of the results that {@code scripts/benchmarks.sh claims} writes. */
-record ClaimResult(String name, CompareResult result) {
+record ClaimResult(String name, CompareOptions options, Results result) {
   static ClaimResult read(Path results, String suffix) throws IOException {
     String name = "claim-" + suffix;
-    CompareResult result =
-        CompareCommand.JSON.readValue(
-            results.resolve(name + ".json").toFile(), CompareResult.class);
+    Results result = RawResult.rounds(results, name);
+    CompareOptions options = Results.JSON.convertValue(result.parameters(), CompareOptions.class);
     assertThat(result.problems()).as(name).isEmpty();
-    assertThat(result.parameters().timing().rounds()).as(name).isEqualTo(3);
-    assertThat(result.parameters().workload().durable())
-        .as(name)
-        .isEqualTo(!suffix.equals("memory"));
-    assertThat(result.parameters().settings()).as(name).isEmpty();
-    return new ClaimResult(name, result);
+    assertThat(options.timing().rounds()).as(name).isEqualTo(3);
+    assertThat(options.workload().durable()).as(name).isEqualTo(!suffix.equals("memory"));
+    assertThat(options.settings()).as(name).isEmpty();
+    return new ClaimResult(name, options, result);
   }
 
   /** Returns the results without faults, from the smallest cluster to the largest. */
@@ -30,23 +28,15 @@ record ClaimResult(String name, CompareResult result) {
   }
 
   int replicas() {
-    return result.parameters().clusters().senders();
+    return options.clusters().senders();
   }
 
   CompareOptions.Limits limits() {
-    return result.parameters().hosting().limits();
-  }
-
-  CompareResult.Summary summary(String system) {
-    return result.systems().stream()
-        .filter(each -> each.name().equals(system))
-        .findFirst()
-        .orElseThrow()
-        .summary();
+    return options.hosting().limits();
   }
 
   double rate(String system) {
-    return summary(system).entriesPerSecond().median();
+    return result.system(system).orElseThrow().spread(Round.RATE).orElseThrow().median();
   }
 
   double ratio(String system, String other) {

@@ -96,7 +96,7 @@ final class ClaimsTable {
   }
 
   private void regions(ClaimResult regions) {
-    CompareOptions.Workload workload = regions.result().parameters().workload();
+    CompareOptions.Workload workload = regions.options().workload();
     double oneLink = regions.limits().pairMbit() * 1e6 / 8 / workload.bytes();
     Function<String, String> rate = system -> Rounding.twoDigits(regions.rate(system));
     List<String> limited = List.of("ATA", "LL", "OTU");

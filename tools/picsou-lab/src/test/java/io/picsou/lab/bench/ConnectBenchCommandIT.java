@@ -30,7 +30,8 @@ class ConnectBenchCommandIT {
             .execute(
                 ("bench connect --data " + directory + " " + String.join(" ", more)).split(" "));
     assertThat(exitCode).as("%s%s", out, err).isZero();
-    assertThat(err.toString()).contains("round 1 of 1: PACKED", "profile: MIRRORMAKER");
+    assertThat(err.toString())
+        .contains("round 1 of 1: PACKED", "profiled round 1 of 1: MIRRORMAKER");
     assertThat(directory).isEmptyDirectory();
     return out.toString();
   }
@@ -48,14 +49,12 @@ class ConnectBenchCommandIT {
                     "--out=" + profile.resolve("raw.json"),
                     "--profile=" + profile)
                 .lines())
-        .hasSize(4)
-        .anySatisfy(
-            line -> assertThat(line).matches("PACKED +[0-9,]+ +[0-9,]+ +[0-9,]+ +[0-9.]+ +\\S+"))
-        .anySatisfy(
-            line -> assertThat(line).matches("MIRRORMAKER +[0-9,]+ +[0-9,]+ +[0-9,]+ +1.0 +\\S+"));
+        .anyMatch(line -> line.matches("median \\(range\\) +PACKED +PICSOU +MIRRORMAKER"))
+        .anyMatch(line -> line.matches("entries/s( +[0-9,]+){3}"))
+        .anyMatch(line -> line.matches("times MIRRORMAKER( +[0-9.]+){2} +1.0"));
     assertThat(profile.resolve("raw.json"))
         .content()
-        .contains("--entries", "PACKED", "perSecond")
+        .contains("--entries", "PACKED", "entries/s")
         .doesNotContain(directory.toString(), profile.toString());
     assertThat(RecordingFile.readAllEvents(profile.resolve("packed-sending.jfr"))).isNotEmpty();
     assertThat(profile.resolve("mirrormaker-receiving.jfr")).isNotEmptyFile();

@@ -2,11 +2,8 @@ package io.picsou.lab.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.lab.bench.connect.Replicator;
 import java.io.PrintWriter;
 import java.io.StringWriter;
-import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import picocli.CommandLine;
@@ -31,6 +28,8 @@ class ConnectBenchCommandTest {
     "--etcd --loads=-1, --loads must be",
     "--etcd --seconds=0, --seconds must be at least 1",
     "--etcd --give-up=0, --give-up must be at least 1",
+    "--load=1 --seconds=9, must give at least 10 entries",
+    "--out=missing/raw.json, --out must name a file in an existing directory",
     "--entries=9, --entries must be at least 10",
     "--loss-percent=11, loss-percent: 11 is not between 0 and 10",
     "--loss-percent=-0.1, loss-percent: -0.1 is not between",
@@ -52,14 +51,5 @@ class ConnectBenchCommandTest {
 
     assertThat(exitCode).isEqualTo(CommandLine.ExitCode.USAGE);
     assertThat(err.toString()).contains(message);
-  }
-
-  @Test
-  void theSystemsTakeTurnsAtRunningFirst() {
-    List<Replicator> given = List.of(Replicator.MIRRORMAKER, Replicator.PICSOU);
-
-    assertThat(ConnectBenchCommand.inOrder(given, 1)).isEqualTo(given);
-    assertThat(ConnectBenchCommand.inOrder(given, 2))
-        .containsExactly(Replicator.PICSOU, Replicator.MIRRORMAKER);
   }
 }

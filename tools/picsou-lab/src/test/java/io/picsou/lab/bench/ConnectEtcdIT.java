@@ -23,14 +23,17 @@ class ConnectEtcdIT {
     Path raw = results.resolve("raw.json");
     String out = run("--members=1 --exactly-once --give-up=180 --seconds=2 --out=" + raw);
 
-    for (String system : List.of("PICSOU", "MIRRORMAKER", "MAKE_MIRROR")) {
-      assertThat(out)
-          .containsPattern("(?m)^" + system + " +50( +[0-9.]+){4}$")
-          .containsPattern(system + ": paused [0-9.]+ s after a crash; the copy equals the source");
+    assertThat(out).containsPattern("(?m)^median \\(range\\) +PICSOU +MIRRORMAKER +MAKE_MIRROR$");
+    for (String metric : List.of("writes/s", "median age s", "max age s", "equal after s")) {
+      assertThat(out).containsPattern("(?m)^load 50: " + metric + "( +[0-9.]+){3}$");
     }
+    assertThat(out).containsPattern("(?m)^pause s( +[0-9.]+){3}$").doesNotContain("run ended");
     assertThat(out).contains("broker", "etcd-A0", "etcd-B0", "etcdctl", "worker-A", "worker-B");
-    assertThat(out).containsPattern("(?m)^CPU s .* compilers ");
-    assertThat(raw).content().contains("pause", "equalAfter").doesNotContain(directory.toString());
+    assertThat(out).contains("CPU s of compilers");
+    assertThat(raw)
+        .content()
+        .contains("pause s", "equal after s")
+        .doesNotContain(directory.toString());
     assertThat(directory).isEmptyDirectory();
   }
 
@@ -43,8 +46,10 @@ class ConnectEtcdIT {
 
     assertThat(out)
         .containsPattern(
-            "MIRRORMAKER: paused (over 25 s .* a worker|[0-9.]+ s .* Connect's leader) with 1 of 1")
-        .containsPattern("PICSOU: paused [0-9.]+ s .* 1 of 1 active appliers; the copy equals");
+            "MIRRORMAKER in round 1: (It paused for over 25 s|It lost Connect's leader with 1 of 1)")
+        .containsPattern("PICSOU in round 1: It lost .* 1 of 1 active appliers")
+        .containsPattern("(?m)^pause s +\\S+ +[0-9.]+$")
+        .doesNotContainPattern("PICSOU .* the run ended there");
   }
 
   private String run(String options) {

@@ -6,7 +6,11 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.picsou.cli.Picsou;
-import io.picsou.lab.bench.compare.Contenders;
+import io.picsou.lab.bench.compare.SenderLoss;
+import io.picsou.lab.bench.rounds.Metrics;
+import io.picsou.lab.bench.rounds.Results;
+import io.picsou.lab.bench.rounds.Round;
+import io.picsou.lab.bench.rounds.SystemResult;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Path;
@@ -34,32 +38,28 @@ class DemoComparisonIT {
     assertComparison(report.get("comparison"));
     assertThat(Path.of(report.get("page").asText()))
         .content()
-        .contains("<td>PICSOU</td>", "<td>KAFKA</td>");
+        .contains("<td>PICSOU</td>", "<td>OTU</td>");
   }
 
-  private static void assertComparison(JsonNode comparison) {
-    assertThat(comparison.get("systems"))
-        .extracting(system -> system.get("name").asText())
-        .containsExactlyElementsOf(Contenders.names());
-    assertThat(comparison.get("systems"))
+  private static void assertComparison(JsonNode comparison) throws Exception {
+    Results results = Results.JSON.treeToValue(comparison, Results.class);
+    assertThat(results.problems()).isEmpty();
+    assertThat(results.systems())
         .extracting(
-            system -> system.get("name").asText(),
-            system -> Math.round(system.at("/summary/wire/copies").asDouble()),
-            system -> system.at("/rounds/0/senderLoss").asText())
+            SystemResult::name,
+            system -> Math.round(system.spread(Metrics.COPIES).orElseThrow().median()),
+            system -> SenderLoss.of(system.rounds().get(0)))
         .containsExactlyInAnyOrder(
-            tuple("PICSOU", 1L, "CONTINUES"),
-            tuple("OST", 1L, "LOSES_ENTRIES"),
-            tuple("ATA", 16L, "CONTINUES"),
-            tuple("LL", 1L, "STALLS"),
-            tuple("OTU", 2L, "CONTINUES"),
-            tuple("KAFKA", 1L, "STALLS"));
-    for (JsonNode system : comparison.get("systems")) {
-      String name = system.get("name").asText();
-      assertThat(system.at("/summary/entriesPerSecond/min").asDouble()).as(name).isPositive();
-      for (JsonNode round : system.get("rounds")) {
-        assertThat(round.at("/verdict/problems")).as(name).isEmpty();
-        assertThat(round.at("/verdict/entries").asLong()).as(name).isPositive();
-      }
+            tuple("PICSOU", 1L, SenderLoss.CONTINUES),
+            tuple("OST", 1L, SenderLoss.LOSES_ENTRIES),
+            tuple("ATA", 16L, SenderLoss.CONTINUES),
+            tuple("LL", 1L, SenderLoss.STALLS),
+            tuple("OTU", 2L, SenderLoss.CONTINUES));
+    for (SystemResult system : results.systems()) {
+      assertThat(system.spread(Round.RATE).orElseThrow().min()).as(system.name()).isPositive();
+      assertThat(system.spread("verified entries").orElseThrow().min())
+          .as(system.name())
+          .isPositive();
     }
   }
 }

@@ -2,14 +2,13 @@ package io.picsou.lab.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.picsou.lab.bench.compare.CompareResult;
-import io.picsou.lab.bench.compare.CompareResult.Summary;
-import io.picsou.lab.bench.compare.CompareResult.SystemResult;
-import io.picsou.lab.bench.compare.Guarantee;
-import io.picsou.lab.bench.compare.RoundResult;
-import io.picsou.lab.bench.rounds.Spread;
+import io.picsou.lab.bench.compare.Comparison;
+import io.picsou.lab.bench.compare.SenderLoss;
+import io.picsou.lab.bench.rounds.Metrics;
+import io.picsou.lab.bench.rounds.Results;
+import io.picsou.lab.bench.rounds.Round;
+import io.picsou.lab.bench.rounds.SystemResult;
 import java.util.List;
-import java.util.Map;
 import org.junit.jupiter.api.Test;
 
 /** The formatting of the demo's comparison. No process is started. */
@@ -23,53 +22,23 @@ class DemoComparisonTest {
 
   @Test
   void aBrokenGuaranteeIsInTheTextAndAmongTheProblems() {
-    CompareResult broken = result(List.of("receiver 1 lacks <entry> 7"));
+    Results broken = result(List.of("receiver 1 lacks <entry> 7"));
     assertThat(brief(broken)).contains("PROBLEM: PICSOU in round 1: receiver 1 lacks <entry> 7");
     assertThat(DemoComparison.result(broken).problems())
         .containsExactly("PICSOU in round 1: receiver 1 lacks <entry> 7");
   }
 
-  private static String brief(CompareResult result) {
+  private static String brief(Results result) {
     return DemoComparison.result(result).text();
   }
 
-  private static CompareResult result(List<String> problems) {
-    RoundResult.Wire wire = new RoundResult.Wire(1000, 3000, 1, 1.001, 0, 0, 0.252, null);
-    RoundResult round =
-        new RoundResult(
-            1,
-            12_000,
-            12,
-            0,
-            3,
-            1.5,
-            List.of(),
-            List.of(),
-            null,
-            null,
-            wire,
-            Map.of(),
-            null,
-            Map.of(),
-            null,
-            RoundResult.SenderLoss.CONTINUES,
-            new RoundResult.Verdict(100, 0, problems));
-    Summary summary =
-        new Summary(
-            Spread.of(12_000),
-            Spread.of(12),
-            0,
-            null,
-            null,
-            2.5,
-            null,
-            null,
-            wire,
-            1,
-            null,
-            100,
-            List.of());
-    SystemResult picsou = new SystemResult("PICSOU", Guarantee.EVERYTHING, List.of(round), summary);
-    return new CompareResult(DemoComparison.options(), null, null, null, List.of(picsou));
+  private static Results result(List<String> problems) {
+    Round round =
+        new Metrics()
+            .put(Metrics.COPIES, 1.001)
+            .put(Comparison.BUSIEST_SENDER, 0.252)
+            .round(problems, List.of(SenderLoss.CONTINUES.note()));
+    SystemResult picsou = new SystemResult("PICSOU", List.of(), List.of(round));
+    return new Results(null, null, List.of(picsou), List.of());
   }
 }

@@ -77,8 +77,8 @@ class GridIT {
     assertThat(kept).hasBinaryContent(first);
     for (Path file : files()) {
       JsonNode result = new ObjectMapper().readTree(file.toFile());
-      assertThat(result.at("/summary/entriesPerSecond/median").asDouble()).isPositive();
-      assertThat(result.at("/rounds")).hasSize(1);
+      assertThat(result.at("/systems/0/rounds/0/metrics").get("entries/s").asDouble()).isPositive();
+      assertThat(result.at("/systems/0/rounds")).hasSize(1);
       assertThat(result.at("/environment/cores").asInt()).isPositive();
     }
     report();

@@ -3,7 +3,10 @@ package io.picsou.lab.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.google.common.collect.ImmutableList;
+import io.picsou.lab.bench.rounds.Results;
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -55,6 +58,17 @@ class PublishedResultsTest {
     String page = "## Rates\n\n" + caption + "\n\n| " + cell + " |\n";
 
     assertThatThrownBy(() -> assertOneReleasePerTable(page, results)).hasMessageContaining(error);
+  }
+
+  @Test
+  void everyJsonFileHasTheFormatOfTheBenchmarks() throws IOException {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(RESULTS, "*.json")) {
+      assertThat(ImmutableList.copyOf(files))
+          .isNotEmpty()
+          .allSatisfy(file ->
+              assertThat(Results.JSON.readValue(file.toFile(), Results.class).metrics())
+                  .isNotEmpty());
+    }
   }
 
   @Test

@@ -2,6 +2,7 @@ package io.picsou.lab.bench;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.lab.bench.rounds.Results;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,6 +18,11 @@ record RawResult(String name, String text) {
 
   static RawResult read(Path results, String name) throws IOException {
     return new RawResult(name, Files.readString(results.resolve(name + ".txt")));
+  }
+
+  /** Reads the JSON file that {@code picsou bench} has written beside the text file. */
+  static Results rounds(Path results, String name) throws IOException {
+    return Results.JSON.readValue(results.resolve(name + ".json").toFile(), Results.class);
   }
 
   String release() {

@@ -3,6 +3,8 @@ package io.picsou.lab.bench;
 import static io.picsou.lab.bench.rounds.Rounding.twoDigits;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.lab.bench.rounds.Results;
+import io.picsou.lab.bench.rounds.Spread;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.DoubleSummaryStatistics;
@@ -55,37 +57,37 @@ final class ReadmeResults {
     }
     read("claim-cpu");
     double cpuLead = ClaimResult.read(results, "cpu").ratio("PICSOU", "ATA");
-    RawResult result = read("claim-no-fault");
+    Results result = rounds("claim-no-fault");
     row(
         "[Throughput if NICs are the limit](%s#the-papers-claims), with four replicas on each side, 40 Mbit/s each and entries of 10 kB",
-        result.numberAfter("PICSOU"),
-        result.numberAfter("ATA"),
+        rate(result, "PICSOU"),
+        rate(result, "ATA"),
         RATE,
         "if every replica sends to every other (all-to-all). With a crashed or Byzantine replica, Picsou is %s to %s times as fast, but only %s times if CPUs are then the limit."
             .formatted(twoDigits(leads.getMin()), twoDigits(leads.getMax()), twoDigits(cpuLead)));
   }
 
   private void longLine() throws IOException {
-    RawResult result = read("long-line-cubic");
-    double slowest = result.numberAfter("MIRRORMAKER +[\\d,]+");
-    double fastest = result.numberAfter("MIRRORMAKER +[\\d,]+ +[\\d,]+");
-    double picsou = result.numberAfter("PICSOU");
+    Results result = rounds("long-line-cubic");
+    double slowest = spread(result, "MIRRORMAKER", RATE).min();
+    double fastest = spread(result, "MIRRORMAKER", RATE).max();
+    double picsou = rate(result, "PICSOU");
     // The rate of one connection varies widely, so only a result outside its range is clearly
     // better or worse.
     row(
         "[Throughput with packet loss](%s#a-long-distance-network-with-packet-loss) of 0.1%%, a round-trip time of 60 ms, and Linux's default congestion control",
         value(picsou, RATE, picsou > fastest),
-        value(result.numberAfter("MIRRORMAKER"), RATE, slowest > picsou),
+        value(rate(result, "MIRRORMAKER"), RATE, slowest > picsou),
         "with MirrorMaker 2, which needs a single TCP connection to keep the order. Its rounds vary from %s to %s."
             .formatted(twoDigits(slowest), twoDigits(fastest)));
   }
 
   private void workerLoss() throws IOException {
-    RawResult result = read("worker-loss-no-delay");
+    Results result = rounds("worker-loss-no-delay");
     row(
         "[Pause of etcd replication](%s#the-loss-of-a-worker) when one of the standby's three workers is killed",
-        result.numberAfter("PICSOU: median pause"),
-        result.numberAfter("MIRRORMAKER: median pause"),
+        spread(result, "PICSOU", "pause s").median(),
+        spread(result, "MIRRORMAKER", "pause s").median(),
         "s",
         "with MirrorMaker 2, if Connect is set to reassign tasks at once");
   }
@@ -107,16 +109,14 @@ final class ReadmeResults {
   }
 
   private void mirrorMaker() throws IOException {
-    RawResult result = read("mirrormaker");
+    Results result = rounds("mirrormaker");
     row(
         "[Throughput through Connect](%s#mirrormaker-2) on loopback, with one replica, packed topics and entries of 1 kB",
-        result.numberAfter("PACKED"),
-        result.numberAfter("MIRRORMAKER_PACKED"),
+        rate(result, "PACKED"),
+        rate(result, "MIRRORMAKER_PACKED"),
         RATE,
         "with MirrorMaker 2 on the same records. With plain records, it reaches %s, and Picsou %s."
-            .formatted(
-                twoDigits(result.numberAfter("MIRRORMAKER")),
-                twoDigits(result.numberAfter("PICSOU"))));
+            .formatted(twoDigits(rate(result, "MIRRORMAKER")), twoDigits(rate(result, "PICSOU"))));
   }
 
   private void fileLink() throws IOException {
@@ -146,6 +146,24 @@ final class ReadmeResults {
     assertThat(result.cpuModel()).as("the CPU model of %s", name).isPresent();
     cpuModels.put(name, result.cpuModel().orElseThrow());
     return result;
+  }
+
+  private Results rounds(String name) throws IOException {
+    read(name);
+    Results rounds = RawResult.rounds(results, name);
+    assertThat(rounds.problems()).as(name).isEmpty();
+    return rounds;
+  }
+
+  private static Spread spread(Results rounds, String system, String metric) {
+    return rounds
+        .system(system)
+        .flatMap(measured -> measured.spread(metric))
+        .orElseThrow(() -> new AssertionError(system + " lacks " + metric + " in some round"));
+  }
+
+  private static double rate(Results rounds, String system) {
+    return spread(rounds, system, RATE).median();
   }
 
   /** A higher rate is better, and a lower value of any other unit. */

@@ -2,18 +2,18 @@ package io.picsou.lab.bench.compare;
 
 import static com.google.common.base.Preconditions.checkArgument;
 
+import io.picsou.lab.bench.net.NetworkShape;
 import io.picsou.lab.bench.net.TcpConditions;
 import io.picsou.lab.bench.replica.FaultMode;
 import io.picsou.lab.bench.workload.Payloads;
 import io.picsou.lab.bench.workload.UpdateGenerator;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 
 /**
  * The parameters of a comparison. They are stored with its result.
  *
- * @param systems the names of the systems, in the order in which they run in each round
+ * @param systems the names of the systems, in the order in which they run in the first round
  * @param settings link or Kafka shim settings that override the defaults, under their usual names
  */
 public record CompareOptions(
@@ -30,12 +30,7 @@ public record CompareOptions(
    * @param warmupSeconds the minimum duration of the {@link WarmUp}
    * @param seconds the duration of each measurement
    */
-  public record Timing(double warmupSeconds, double seconds, int rounds) {
-    /** Returns how long one system runs in one round, including its warm-up. */
-    Duration trial() {
-      return Duration.ofMillis((long) ((warmupSeconds + seconds) * 1000));
-    }
-  }
+  public record Timing(double warmupSeconds, double seconds, int rounds) {}
 
   /**
    * The entries that are replicated.
@@ -161,14 +156,19 @@ public record CompareOptions(
     /** No limits, so that the loopback interface is used. */
     public static final Limits NONE = new Limits(0, 0, 0);
 
-    /** Result files before release 1.3 have no TCP conditions. */
-    public Limits {
-      tcp = tcp == null ? TcpConditions.DEFAULT : tcp;
-    }
-
     /** Creates limits without a shared line and without packet loss. */
     public Limits(int nicMbit, double pairMbit, int rttMillis) {
       this(nicMbit, pairMbit, 0, rttMillis, TcpConditions.DEFAULT);
+    }
+
+    /**
+     * Returns the network with these limits between two regions of hosts.
+     *
+     * @throws IllegalArgumentException if a limit is out of range
+     */
+    public NetworkShape shape(List<String> regionA, List<String> regionB) {
+      return new NetworkShape(
+          List.of(regionA, regionB), nicMbit, pairMbit, lineMbit, rttMillis, tcp);
     }
 
     /** Returns true if any bandwidth is limited, or packets are lost. */

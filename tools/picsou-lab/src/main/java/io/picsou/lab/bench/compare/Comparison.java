@@ -1,40 +1,37 @@
 package io.picsou.lab.bench.compare;
 
-import io.picsou.cli.process.TemporaryFiles;
 import io.picsou.lab.bench.compare.CompareOptions.Source;
 import io.picsou.lab.bench.net.ControlNamespace;
 import io.picsou.lab.bench.net.NetworkMeasurement;
 import io.picsou.lab.bench.net.NetworkMeter;
 import io.picsou.lab.bench.net.ShapedNetwork;
+import io.picsou.lab.bench.rounds.Driver;
 import io.picsou.lab.bench.rounds.Environment;
+import io.picsou.lab.bench.rounds.Results;
+import io.picsou.lab.bench.rounds.Round;
+import io.picsou.lab.bench.rounds.Rounds;
+import io.picsou.lab.bench.rounds.SystemResult;
+import io.picsou.lab.bench.rounds.Workspace;
 import io.picsou.testkit.EtcdMembers;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
+import java.util.function.Consumer;
 
 /**
- * Runs a comparison. In each round, every system runs once in new processes. Alternating the
- * systems spreads the effect of other load on the machine over all of them.
+ * Runs a comparison. Every system gets new processes in each round, so it warms up within that
+ * round, and there are no uncounted rounds.
  */
 public final class Comparison {
+  /** The name of the raw gRPC stream, whose bytes are counted as entries. */
+  public static final String CEILING = "RAW";
+
+  /** The metric with the part of the copies that came from the busiest sender. */
+  public static final String BUSIEST_SENDER = "copies/entry from the busiest sender";
+
   /** The size of the senders' log with {@code --source file}. */
   private static final long FILE_BYTES = 2L << 30;
-
-  /** Receives progress reports, and can cancel the comparison. */
-  public interface Watch {
-    /**
-     * Reports which system is running.
-     *
-     * @param done the elapsed part of {@link #total}
-     * @throws InterruptedException to cancel the comparison
-     */
-    void running(String what, Duration done) throws InterruptedException;
-  }
 
   /** The raw gRPC stream has neither a source nor a target. */
   private static final RsmPair NO_RSMS = new LogPair(null, null, null);
@@ -42,12 +39,9 @@ public final class Comparison {
   private final CompareOptions options;
   private final Class<?> main;
   private final String version;
-  private final Path directory;
-  private final Watch watch;
-  private final Map<Contender, List<RoundResult>> results = new LinkedHashMap<>();
+  private final Consumer<String> progress;
   private boolean measuresCeiling = true;
   private boolean stopsSender;
-  private int trials;
 
   /**
    * Prepares a comparison.
@@ -55,15 +49,13 @@ public final class Comparison {
    * @param main {@code ReplicaHost} or the main class of the {@code picsou} command, with which the
    *     replicas' processes start
    * @param version the version of the command
-   * @param directory for temporary files
    */
   public Comparison(
-      CompareOptions options, Class<?> main, String version, Path directory, Watch watch) {
+      CompareOptions options, Class<?> main, String version, Consumer<String> progress) {
     this.options = options;
     this.main = main;
     this.version = version;
-    this.directory = directory;
-    this.watch = watch;
+    this.progress = progress;
   }
 
   /** Sets whether each round also measures one raw gRPC stream, which is the default. */
@@ -81,84 +73,62 @@ public final class Comparison {
     return this;
   }
 
-  /** Estimates the duration of a comparison. */
-  public static Duration total(CompareOptions options) {
-    return options
-        .timing()
-        .trial()
-        .multipliedBy((1L + options.systems().size()) * options.timing().rounds());
-  }
-
   /**
    * Runs all rounds.
    *
+   * @param directory for temporary files
    * @throws IOException if a process fails
-   * @throws InterruptedException if the comparison was cancelled
    */
-  public CompareResult run() throws IOException, InterruptedException {
+  public Results run(Path directory) throws IOException, InterruptedException {
     if (!options.hosting().limits().shaped()) {
-      return run(Sites.LOOPBACK, null);
+      return run(directory, Sites.LOOPBACK, null);
     }
     if (options.needsControlNamespace() && !ControlNamespace.isEntered()) {
       throw new IllegalStateException("etcd on a shaped network needs a control namespace");
     }
-    watch.running("the network's limits", Duration.ZERO);
     try (ShapedNetwork network = ShapedNetwork.build(Sites.shape(options))) {
-      return run(new Sites(network), NetworkMeter.measure(network));
+      return run(directory, new Sites(network), NetworkMeter.measure(network));
     }
   }
 
-  private CompareResult run(Sites sites, NetworkMeasurement network)
+  private Results run(Path directory, Sites sites, NetworkMeasurement network)
       throws IOException, InterruptedException {
-    RsmPair.Factory rsms = rsms(sites);
-    if (measuresCeiling) {
-      results.put(new RawContender(), new ArrayList<>());
-    } else {
-      trials = options.timing().rounds(); // Progress counts the skipped trials as done.
-    }
+    RsmPair.Factory rsms = rsms(directory, sites);
+    List<Driver> drivers = new ArrayList<>();
     for (String name : options.systems()) {
-      results.put(Contenders.of(name), new ArrayList<>());
+      drivers.add(driver(Contenders.of(name), rsms, sites, directory));
     }
-    for (int round = 1; round <= options.timing().rounds(); round++) {
-      for (Map.Entry<Contender, List<RoundResult>> system : results.entrySet()) {
-        system.getValue().add(run(system.getKey(), rsms, sites, round));
-        trials++;
-      }
+    if (measuresCeiling) {
+      drivers.add(driver(new RawContender(), files -> NO_RSMS, sites, directory));
     }
-    Map<String, CompareResult.SystemResult> all = new Summaries(options.clusters(), results).all();
-    CompareResult.SystemResult ceiling = all.remove(RawContender.NAME);
-    return new CompareResult(
-        options, Environment.here(version), network, ceiling, new ArrayList<>(all.values()));
+    List<SystemResult> systems = new Rounds(0, options.timing().rounds(), progress).run(drivers);
+    return new Results(
+        options, Environment.here(version), systems, CompareNotes.of(options, network));
   }
 
-  private RsmPair.Factory rsms(Sites sites) throws IOException, InterruptedException {
+  private RsmPair.Factory rsms(Path directory, Sites sites)
+      throws IOException, InterruptedException {
     if (options.workload().source() != Source.ETCD) {
       return LogPair.factory(options.workload(), directory, FILE_BYTES);
     }
     EtcdMembers.program();
-    return trialDirectory -> BenchEtcdPair.start(options, sites, trialDirectory);
+    return files -> BenchEtcdPair.start(options, sites, files);
   }
 
-  private RoundResult run(Contender system, RsmPair.Factory factory, Sites sites, int round)
+  private Driver driver(Contender system, RsmPair.Factory rsms, Sites sites, Path directory) {
+    return Driver.of(
+        system.name(),
+        () -> Workspace.inDirectory(directory, files -> trial(system, rsms, sites, files)));
+  }
+
+  private Round trial(Contender system, RsmPair.Factory factory, Sites sites, Path files)
       throws IOException, InterruptedException {
-    Path files = Files.createDirectory(directory.resolve(system.name() + "-" + round));
-    Duration before = options.timing().trial().multipliedBy(trials);
-    watch.running(system.name(), before);
-    try (RsmPair rsms = system.guarantee() == Guarantee.NOTHING ? NO_RSMS : factory.create(files);
+    try (RsmPair rsms = factory.create(files);
         BenchDeployment deployment = system.deploy(options, sites, rsms, files);
         Fleet fleet = Fleet.start(deployment.roles(), options.hosting(), sites, main, files)) {
-      Trial trial =
-          new Trial(
-              options,
-              system.guarantee(),
-              rsms,
-              fleet,
-              deployment.servers(),
-              sites.network(),
-              time -> watch.running(system.name(), before.plus(time)));
-      return trial.run(round, stopsSender);
-    } finally {
-      TemporaryFiles.delete(files);
+      return new Trial(
+              options, system.guarantee(), rsms, fleet, deployment.servers(), sites.network())
+          .run(stopsSender);
     }
   }
 }

@@ -13,12 +13,6 @@ interface Contender {
   Guarantee guarantee();
 
   /**
-   * Returns how many copies of an entry the receivers need in total, by which the ceiling is
-   * divided.
-   */
-  int copies(ClusterOptions clusters);
-
-  /**
    * Prepares one run, with new ports and topics.
    *
    * @param rsms the source and the target of the entries

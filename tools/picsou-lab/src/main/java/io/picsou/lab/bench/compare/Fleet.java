@@ -29,7 +29,7 @@ final class Fleet implements AutoCloseable {
   private static final long MIN_REPLICA_MEGABYTES = 256;
 
   /** The name under which a process that hosts replicas of both clusters is reported. */
-  private static final String BOTH = "all";
+  private static final String BOTH = "replicas";
 
   private static final Duration CONNECT_TIMEOUT = Duration.ofMinutes(5);
   private static final long POLL_MILLIS = 100;

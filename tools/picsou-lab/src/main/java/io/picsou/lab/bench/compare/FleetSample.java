@@ -92,6 +92,11 @@ final class FleetSample {
         : receivers.mapToLong(ReplicaSample::sequence).min().orElse(0);
   }
 
+  /** Returns the sum of {@link #progress} over this many links. */
+  long arrived(int links, Guarantee guarantee) {
+    return IntStream.range(0, links).mapToLong(link -> progress(link, guarantee)).sum();
+  }
+
   /** Returns the highest QUACK that any sender of a link has seen. */
   long quacked(int link) {
     return senders(link).mapToLong(ReplicaSample::sequence).max().orElse(0);

@@ -57,11 +57,6 @@ record KafkaContender() implements Contender {
     return Guarantee.EVERYTHING;
   }
 
-  @Override
-  public int copies(ClusterOptions clusters) {
-    return clusters.receivers();
-  }
-
   /** Returns true if users may set this setting for the Kafka baseline. */
   static boolean takes(String setting) {
     return setting.startsWith(CLIENT_PREFIX)

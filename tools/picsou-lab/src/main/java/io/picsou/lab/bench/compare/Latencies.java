@@ -12,7 +12,6 @@ import org.HdrHistogram.Histogram;
  */
 final class Latencies {
   private static final int DIGITS = 3;
-  private static final double NANOS_PER_MILLI = 1e6;
 
   private final double entriesPerSecond;
   private final long originNanos;
@@ -31,8 +30,8 @@ final class Latencies {
     return (long) ((nanos - originNanos) / 1e9 * entriesPerSecond);
   }
 
-  /** Returns the latency of the entries that were due in a period, or null if there were none. */
-  RoundResult.Latency between(List<ReplicaReport> receivers, long beginNanos, long endNanos) {
+  /** Returns the latencies in nanoseconds of the entries that were due in a period. */
+  Histogram between(List<ReplicaReport> receivers, long beginNanos, long endNanos) {
     List<DeliveryCursor> steps = receivers.stream().map(DeliveryCursor::new).toList();
     Histogram histogram = new Histogram(DIGITS);
     long last = committedAt(endNanos);
@@ -45,16 +44,7 @@ final class Latencies {
         histogram.recordValue(Math.max(0, delivered - intendedNanos(sequence)));
       }
     }
-    return histogram.getTotalCount() == 0 ? null : summary(histogram);
-  }
-
-  private static RoundResult.Latency summary(Histogram histogram) {
-    return new RoundResult.Latency(
-        histogram.getValueAtPercentile(50) / NANOS_PER_MILLI,
-        histogram.getValueAtPercentile(99) / NANOS_PER_MILLI,
-        histogram.getValueAtPercentile(99.9) / NANOS_PER_MILLI,
-        histogram.getMaxValue() / NANOS_PER_MILLI,
-        histogram.getTotalCount());
+    return histogram;
   }
 
   /** A cursor over one receiver's timeline. It must be asked for ascending sequences. */

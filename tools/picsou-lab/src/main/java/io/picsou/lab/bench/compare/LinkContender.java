@@ -29,11 +29,6 @@ record LinkContender(Strategy strategy) implements Contender {
   }
 
   @Override
-  public int copies(ClusterOptions clusters) {
-    return guarantee() == Guarantee.SHARE ? 1 : clusters.receivers();
-  }
-
-  @Override
   public BenchDeployment deploy(CompareOptions options, Sites sites, RsmPair rsms, Path directory) {
     List<RolePlan> roles = new ArrayList<>();
     for (int link = 0; link < options.clusters().links(); link++) {

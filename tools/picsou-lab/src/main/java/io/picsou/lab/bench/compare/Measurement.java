@@ -1,13 +1,15 @@
 package io.picsou.lab.bench.compare;
 
+import com.google.common.collect.Maps;
 import io.picsou.lab.bench.net.WireBytes;
 import io.picsou.lab.bench.replica.Traffic;
+import io.picsou.lab.bench.rounds.Metrics;
+import io.picsou.lab.bench.rounds.Round;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
-import java.util.stream.DoubleStream;
+import java.util.function.ToLongFunction;
 import java.util.stream.IntStream;
 
 /** Collects the samples of one run, and computes its metrics from those after the warm-up. */
@@ -55,37 +57,36 @@ final class Measurement {
     return last().nanos();
   }
 
-  /** Returns the time from the first sample to the beginning of the measurement. */
-  double warmupSeconds() {
-    return (beginNanos() - samples.get(0).nanos()) / 1e9;
-  }
-
-  double seconds() {
+  private double seconds() {
     return (endNanos() - beginNanos()) / 1e9;
   }
 
-  /** Returns the entries per second that reached every correct receiver, for each link. */
-  List<Double> perLink() {
-    return rates(link -> last().progress(link, guarantee) - first().progress(link, guarantee));
+  /** Returns the entries per second that reached every correct receiver, as a mean of the links. */
+  double rate() {
+    return rate(sample -> sample.arrived(links, guarantee));
   }
 
-  /**
-   * Returns the entries per second that were QUACKed, for each link. It is 0 without
-   * acknowledgments.
-   */
-  List<Double> quacks() {
-    return guarantee == Guarantee.SHARE
-        ? rates(link -> 0)
-        : rates(link -> last().quacked(link) - first().quacked(link));
+  private double rate(ToLongFunction<FleetSample> total) {
+    return (total.applyAsLong(last()) - total.applyAsLong(first())) / seconds() / links;
   }
 
-  /** Returns the source's mean commit rate per link, or null without etcd or a fixed load. */
-  Double committed() {
-    return last().committed().isEmpty()
-        ? null
-        : mean(
-            rates(link ->
-                (last().committed().getAsLong() - first().committed().getAsLong()) / links));
+  /** Adds the rates, and the lag behind a source that commits at its own pace. */
+  void addRates(Metrics metrics, int entryBytes) {
+    metrics.put(Round.RATE, rate()).put(Metrics.MEGABYTES, rate() * entryBytes / 1e6);
+    for (int link = 0; link < links && links > 1; link++) {
+      long entries = last().progress(link, guarantee) - first().progress(link, guarantee);
+      String sender = ClusterOptions.NAMES.get(ClusterOptions.sending(link));
+      metrics.put(Round.RATE + " from " + sender, entries / seconds());
+    }
+    if (guarantee == Guarantee.EVERYTHING) {
+      metrics.put(
+          Metrics.QUACKS,
+          rate(sample -> IntStream.range(0, links).mapToLong(sample::quacked).sum()));
+    }
+    if (last().committed().isPresent()) {
+      metrics.put(Metrics.COMMITTED, rate(sample -> sample.committed().getAsLong()));
+      metrics.put(Metrics.LAG, 1_000 * lagSeconds());
+    }
   }
 
   /**
@@ -125,75 +126,42 @@ final class Measurement {
     return before.nanos() + (long) (share * (after.nanos() - before.nanos()));
   }
 
-  /** Returns the busy share of the machine's CPUs, or null if it is unknown. */
-  Double cpuUtilization() {
-    return last().machineCpu().utilizationSince(first().machineCpu());
-  }
-
-  private interface Growth {
-    long of(int link);
-  }
-
-  private List<Double> rates(Growth growth) {
-    return IntStream.range(0, links).mapToObj(link -> growth.of(link) / seconds()).toList();
-  }
-
-  /** Returns the throughput of link 0 between consecutive samples, including the warm-up. */
-  List<Double> curve() {
-    List<Double> rates = new ArrayList<>();
-    for (int i = 1; i < samples.size(); i++) {
-      FleetSample from = samples.get(i - 1);
-      FleetSample to = samples.get(i);
-      double seconds = (to.nanos() - from.nanos()) / 1e9;
-      rates.add((to.progress(0, guarantee) - from.progress(0, guarantee)) / seconds);
-    }
-    return rates;
-  }
-
   /**
-   * Returns the traffic of the whole run. Within the measurement, the entries that cross differ
-   * from those that are delivered by up to a window.
+   * Adds the traffic of the whole run. Within the measurement, the entries that cross differ from
+   * those that are delivered by up to a window.
    *
    * @param drained a sample from after the last entry has arrived
    */
-  RoundResult.Wire wire(FleetSample drained) {
-    Traffic moved = Traffic.NONE;
-    long entries = 0;
-    long measuredEntries = 0;
-    for (int link = 0; link < links; link++) {
-      moved = moved.plus(drained.traffic(link));
-      entries += drained.progress(link, guarantee);
-      measuredEntries += last().progress(link, guarantee) - first().progress(link, guarantee);
-    }
-    double each = Math.max(1, entries);
+  void addTraffic(Metrics metrics, FleetSample drained) {
+    Traffic moved =
+        IntStream.range(0, links).mapToObj(drained::traffic).reduce(Traffic.NONE, Traffic::plus);
+    double entries = Math.max(1, drained.arrived(links, guarantee));
     Collection<Long> copies = moved.copies().values();
-    return new RoundResult.Wire(
-        moved.cross() / each,
-        moved.local() / each,
-        moved.acks() / each,
-        copies.stream().reduce(0L, Long::sum) / each,
-        moved.resent(),
-        moved.dropped(),
-        copies.stream().reduce(0L, Long::max) / each,
-        wireAtEnd == null ? null : wireAtEnd.perEntrySince(wireAtBegin, measuredEntries));
+    metrics
+        .put(Metrics.COPIES, copies.stream().reduce(0L, Long::sum) / entries)
+        .put(Comparison.BUSIEST_SENDER, copies.stream().reduce(0L, Long::max) / entries)
+        .put(Metrics.CROSS_BYTES, moved.cross() / entries)
+        .put(Metrics.LOCAL_BYTES, moved.local() / entries)
+        .put(Metrics.ACK_BYTES, moved.acks() / entries)
+        .put(Metrics.RESENT, moved.resent())
+        .put(Metrics.DROPPED, moved.dropped());
+    if (wireAtEnd != null) {
+      long measured = last().arrived(links, guarantee) - first().arrived(links, guarantee);
+      metrics.wire(wireAtEnd.perEntrySince(wireAtBegin, measured));
+    }
   }
 
-  Map<String, Double> cpuSeconds() {
-    Map<String, Double> used = new TreeMap<>();
-    last()
-        .cpuNanos()
-        .forEach((side, nanos) ->
-            used.put(side, (nanos - first().cpuNanos().getOrDefault(side, 0L)) / 1e9));
-    return used;
-  }
-
-  Map<String, Double> peakMegabytes() {
-    Map<String, Double> peaks = new TreeMap<>();
-    last().peakBytes().forEach((side, bytes) -> peaks.put(side, bytes / 1e6));
-    return peaks;
-  }
-
-  static double mean(List<Double> values) {
-    return values.stream().flatMapToDouble(DoubleStream::of).average().orElse(0);
+  /** Adds the CPU time of the measurement, the peak memory since the start, and the durations. */
+  void addCosts(Metrics metrics) {
+    Map<String, Long> before = first().cpuNanos();
+    metrics
+        .sum(
+            "CPU s",
+            Maps.transformEntries(
+                last().cpuNanos(), (side, nanos) -> (nanos - before.getOrDefault(side, 0L)) / 1e9))
+        .machineCpu(last().machineCpu().utilizationSince(first().machineCpu()))
+        .sum("peak MB", Maps.transformValues(last().peakBytes(), bytes -> bytes / 1e6))
+        .put("warm-up s", (beginNanos() - samples.get(0).nanos()) / 1e9)
+        .put("measured s", seconds());
   }
 }

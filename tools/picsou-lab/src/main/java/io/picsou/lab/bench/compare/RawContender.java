@@ -12,21 +12,14 @@ import java.util.Map;
 
 /** One raw gRPC stream from replica 0 of A to replica 0 of B, whose throughput is the ceiling. */
 record RawContender() implements Contender {
-  static final String NAME = "RAW";
-
   @Override
   public String name() {
-    return NAME;
+    return Comparison.CEILING;
   }
 
   @Override
   public Guarantee guarantee() {
     return Guarantee.NOTHING;
-  }
-
-  @Override
-  public int copies(ClusterOptions clusters) {
-    return 1;
   }
 
   @Override

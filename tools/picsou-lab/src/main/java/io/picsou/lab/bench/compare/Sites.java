@@ -23,20 +23,13 @@ record Sites(Network network) {
    */
   static NetworkShape shape(CompareOptions options) {
     ClusterOptions clusters = options.clusters();
-    CompareOptions.Limits limits = options.hosting().limits();
     int brokers = options.systems().contains(KafkaContender.NAME) ? LocalBrokers.COUNT : 0;
     List<String> regionA = names(ClusterOptions.NAMES.get(0), clusters.senders()).toList();
     List<String> regionB =
         Stream.concat(
                 names(ClusterOptions.NAMES.get(1), clusters.receivers()), names(BROKER, brokers))
             .toList();
-    return new NetworkShape(
-        List.of(regionA, regionB),
-        limits.nicMbit(),
-        limits.pairMbit(),
-        limits.lineMbit(),
-        limits.rttMillis(),
-        limits.tcp());
+    return options.hosting().limits().shape(regionA, regionB);
   }
 
   private static Stream<String> names(String prefix, int count) {

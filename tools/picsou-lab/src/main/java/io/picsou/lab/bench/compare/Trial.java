@@ -1,10 +1,6 @@
 package io.picsou.lab.bench.compare;
 
 import io.picsou.lab.bench.compare.CompareOptions.Timing;
-import io.picsou.lab.bench.compare.RoundResult.Latency;
-import io.picsou.lab.bench.compare.RoundResult.SenderLoss;
-import io.picsou.lab.bench.compare.RoundResult.Verdict;
-import io.picsou.lab.bench.compare.RoundResult.Wire;
 import io.picsou.lab.bench.net.Network;
 import io.picsou.lab.bench.net.WireBytes;
 import io.picsou.lab.bench.replica.FaultMode;
@@ -12,6 +8,8 @@ import io.picsou.lab.bench.replica.MachineCpu;
 import io.picsou.lab.bench.replica.ReplicaReport;
 import io.picsou.lab.bench.replica.RolePlan;
 import io.picsou.lab.bench.replica.SourcePlan;
+import io.picsou.lab.bench.rounds.Metrics;
+import io.picsou.lab.bench.rounds.Round;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -26,11 +24,6 @@ import java.util.stream.LongStream;
  * are still in transit, and verifies what the receivers got.
  */
 final class Trial {
-  /** Receives the elapsed time, and can cancel the trial by throwing an exception. */
-  interface Watch {
-    void running(Duration time) throws InterruptedException;
-  }
-
   private static final long SAMPLE_INTERVAL_MILLIS = 200;
 
   /** Missing entries count as lost when nothing has arrived for this long. */
@@ -54,7 +47,7 @@ final class Trial {
   private final Fleet fleet;
   private final BenchDeployment.Servers servers;
   private final Network network;
-  private final Watch watch;
+  private final List<String> problems = new ArrayList<>();
 
   Trial(
       CompareOptions options,
@@ -62,22 +55,20 @@ final class Trial {
       RsmPair rsms,
       Fleet fleet,
       BenchDeployment.Servers servers,
-      Network network,
-      Watch watch) {
+      Network network) {
     this.options = options;
     this.guarantee = guarantee;
     this.rsms = rsms;
     this.fleet = fleet;
     this.servers = servers;
     this.network = network;
-    this.watch = watch;
   }
 
   /**
    * @param stopsSender whether to stop a sender at the end, which needs one link and a generated
    *     log with a fixed load
    */
-  RoundResult run(int round, boolean stopsSender) throws IOException, InterruptedException {
+  Round run(boolean stopsSender) throws IOException, InterruptedException {
     long origin = System.nanoTime();
     fleet.start(origin);
     rsms.start(origin);
@@ -87,28 +78,38 @@ final class Trial {
     long[] last = drain();
     network.limitLinks(true);
     List<ReplicaReport> reports = fleet.report();
-    Latency latency = null;
+    Metrics metrics = new Metrics();
+    measured.addRates(metrics, options.workload().bytes());
     // Entries that arrive without the limits would make the latency look better than it is.
     if (options.workload().openLoop() && guarantee != Guarantee.NOTHING && !liftLimits) {
-      latency =
+      metrics.latency(
           new Latencies(options.workload().entriesPerSecond(), origin)
-              .between(receivers(reports, 0), measured.beginNanos(), measured.endNanos());
+              .between(receivers(reports, 0), measured.beginNanos(), measured.endNanos()));
     }
-    Verdict verdict = verify(reports, last);
-    if (Measurement.mean(measured.perLink()) <= 0) {
-      verdict.problems().add("nothing arrived everywhere while it was measured");
+    long lost = verify(reports, last);
+    if (measured.rate() <= 0) {
+      problems.add("nothing arrived everywhere while it was measured");
     }
-    Wire wire = measured.wire(fleet.sample());
-    SenderLoss loss = stopsSender ? stopSender(last[0], verdict) : null;
-    return result(round, measured, wire, latency, loss, verdict);
+    if (guarantee != Guarantee.NOTHING) {
+      measured.addTraffic(metrics, fleet.sample());
+      metrics.put("verified entries", LongStream.of(last).sum() - lost);
+    }
+    measured.addCosts(metrics);
+    List<String> notes = new ArrayList<>();
+    if (lost > 0) {
+      notes.add("It lost " + lost + " entries, which its guarantee allows.");
+    }
+    if (stopsSender) {
+      notes.add(stopSender(last[0]).note());
+    }
+    return metrics.round(problems, notes);
   }
 
   /**
    * Stops the first sender, which is the leader in LL and OTU, and commits another second of the
    * load.
    */
-  private SenderLoss stopSender(long delivered, Verdict verdict)
-      throws IOException, InterruptedException {
+  private SenderLoss stopSender(long delivered) throws IOException, InterruptedException {
     long[] last = {delivered + (long) options.workload().entriesPerSecond()};
     fleet.stopFirstSender();
     fleet.finish(last);
@@ -116,7 +117,7 @@ final class Trial {
         last, guarantee == Guarantee.SHARE ? LOSS_TIMEOUT_NANOS : TAKEOVER_TIMEOUT_NANOS)) {
       return guarantee == Guarantee.SHARE ? SenderLoss.LOSES_ENTRIES : SenderLoss.STALLS;
     }
-    verdict.problems().addAll(verify(fleet.report(), last).problems());
+    verify(fleet.report(), last);
     return SenderLoss.CONTINUES;
   }
 
@@ -126,34 +127,6 @@ final class Trial {
     return lag == null
         || (options.workload().source() == CompareOptions.Source.ETCD
             && lag > OVERLOAD_LAG_SECONDS);
-  }
-
-  private RoundResult result(
-      int round,
-      Measurement measured,
-      Wire wire,
-      Latency latency,
-      SenderLoss loss,
-      Verdict verdict) {
-    double rate = Measurement.mean(measured.perLink());
-    return new RoundResult(
-        round,
-        rate,
-        rate * options.workload().bytes() / 1e6,
-        Measurement.mean(measured.quacks()),
-        measured.warmupSeconds(),
-        measured.seconds(),
-        measured.perLink(),
-        measured.curve(),
-        measured.committed(),
-        measured.lagSeconds(),
-        wire,
-        measured.cpuSeconds(),
-        measured.cpuUtilization(),
-        measured.peakMegabytes(),
-        latency,
-        loss,
-        verdict);
   }
 
   private Measurement measure(long originNanos) throws IOException, InterruptedException {
@@ -194,7 +167,6 @@ final class Trial {
       Thread.sleep(SAMPLE_INTERVAL_MILLIS);
       sample = sample(originNanos);
       measured.add(sample);
-      watch.running(Duration.ofNanos(System.nanoTime() - originNanos));
     } while (!end.reached(seconds(originNanos), sample));
     return sample;
   }
@@ -251,7 +223,7 @@ final class Trial {
     long before = -1;
     long since = System.nanoTime();
     while (System.nanoTime() - since < timeoutNanos) {
-      long progress = arrived(fleet.sample());
+      long progress = fleet.sample().arrived(links(), guarantee);
       if (progress >= sent) {
         return true;
       }
@@ -259,14 +231,9 @@ final class Trial {
         before = progress;
         since = System.nanoTime();
       }
-      watch.running(options.timing().trial());
       Thread.sleep(SAMPLE_INTERVAL_MILLIS / 4);
     }
     return false;
-  }
-
-  private long arrived(FleetSample sample) {
-    return IntStream.range(0, links()).mapToLong(link -> sample.progress(link, guarantee)).sum();
   }
 
   /**
@@ -284,10 +251,9 @@ final class Trial {
     }
   }
 
-  private Verdict verify(List<ReplicaReport> reports, long[] last) throws InterruptedException {
-    long entries = 0;
+  /** Records the violations of the guarantee, and returns the number of entries lost within it. */
+  private long verify(List<ReplicaReport> reports, long[] last) throws InterruptedException {
     long lost = 0;
-    List<String> problems = new ArrayList<>();
     for (int link = 0; link < last.length && guarantee != Guarantee.NOTHING; link++) {
       ReceiverVerification verification =
           new ReceiverVerification(rsms.source(link, 0), last[link]);
@@ -297,13 +263,12 @@ final class Trial {
       } else {
         verification.everything(names, receivers(reports, link));
       }
-      entries += last[link];
       problems.addAll(verification.problems());
     }
     if (problems.isEmpty() && lost == 0) {
       problems.addAll(rsms.differences(last));
     }
-    return new Verdict(entries, lost, problems);
+    return lost;
   }
 
   private List<String> names(int link) {

@@ -5,8 +5,7 @@
  * round. An {@code RsmPair} provides the source and the target, which are logs or etcd clusters.
  * The system's {@code Contender} describes its replicas, and a {@code Fleet} runs them in child
  * processes on the hosts that {@code Sites} assigns. The trial samples the fleet until {@code
- * WarmUp} is satisfied, and then for the {@code Measurement}. Finally, {@code Verification} checks
- * what each receiver got. {@code Summaries} turns the rounds into a {@link
- * io.picsou.lab.bench.compare.CompareResult}.
+ * WarmUp} is satisfied, and then for the {@code Measurement}. Finally, {@code ReceiverVerification}
+ * checks what each receiver got.
  */
 package io.picsou.lab.bench.compare;

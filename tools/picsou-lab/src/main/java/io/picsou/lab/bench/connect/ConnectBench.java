@@ -1,10 +1,13 @@
 package io.picsou.lab.bench.connect;
 
+import com.google.common.collect.Maps;
 import io.picsou.common.local.LocalPorts;
 import io.picsou.lab.bench.connect.Replicator.Connector;
 import io.picsou.lab.bench.net.Network;
 import io.picsou.lab.bench.net.WireBytes;
 import io.picsou.lab.bench.replica.MachineCpu;
+import io.picsou.lab.bench.rounds.Metrics;
+import io.picsou.lab.bench.rounds.Round;
 import io.picsou.testkit.Host;
 import io.picsou.testkit.Jvm;
 import io.picsou.testkit.LocalKafka;
@@ -222,9 +225,9 @@ public final class ConnectBench implements AutoCloseable {
    *
    * @param profiler records the measured time, which slows the round down; null for none
    */
-  public ConnectRound run(Replicator system, Load load, Profiler profiler)
+  Round run(Replicator system, Load load, Profiler profiler)
       throws IOException, InterruptedException {
-    try (Round round = new Round(system, load, profiler)) {
+    try (TopicRound round = new TopicRound(system, load, profiler)) {
       if (!load.isBacklog()) {
         return round.measureLoad();
       }
@@ -236,13 +239,12 @@ public final class ConnectBench implements AutoCloseable {
   }
 
   /** Runs an uncounted round. A backlog crosses without limits and loss, which takes less time. */
-  public ConnectRound warmUp(Replicator system, Load load)
-      throws IOException, InterruptedException {
+  Round warmUp(Replicator system, Load load) throws IOException, InterruptedException {
     if (!load.isBacklog() || !topology.isLimited()) {
       return run(system, load, /* profiler= */ null);
     }
     network.limitLinks(false);
-    try (Round round = new Round(system, load, /* profiler= */ null)) {
+    try (TopicRound round = new TopicRound(system, load, /* profiler= */ null)) {
       return round.measureLimitedBacklog(0);
     } finally {
       network.limitLinks(true);
@@ -264,7 +266,7 @@ public final class ConnectBench implements AutoCloseable {
   }
 
   /** The topics, clients and connectors of one round. */
-  private final class Round implements AutoCloseable {
+  private final class TopicRound implements AutoCloseable {
     private final Replicator system;
     private final Load load;
     private final Profiler profiler;
@@ -273,9 +275,11 @@ public final class ConnectBench implements AutoCloseable {
     private final TopicFeed feed;
     private final TopicTimestamps arrivals;
     private CpuMeter meter;
+    private MachineCpu machineBefore;
     private Map<String, Double> cpuSeconds;
+    private Double utilization;
 
-    Round(Replicator system, Load load, Profiler profiler)
+    TopicRound(Replicator system, Load load, Profiler profiler)
         throws IOException, InterruptedException {
       this.system = system;
       this.load = load;
@@ -293,17 +297,16 @@ public final class ConnectBench implements AutoCloseable {
           new TopicTimestamps(system, receiving.bootstrap(), system.target(topic), partitions);
     }
 
-    ConnectRound measureBacklog() throws IOException, InterruptedException {
+    Round measureBacklog() throws IOException, InterruptedException {
       feed.send(load.entries());
       WireBytes wireBefore = network.wireBytes().orElse(null);
       startConnectors();
-      long skipped = awaitEntry(ConnectRound.skipped(load.entries()));
-      MachineCpu before = beginMeasurement();
+      long skipped = awaitEntry(Arrivals.skipped(load.entries()));
+      beginMeasurement();
       awaitEntry(load.entries());
-      Double cpu = endMeasurement(before);
+      endMeasurement();
       WireBytes wire = wireBytesSince(wireBefore, load.entries());
-      return ConnectRound.ofBacklog(arrivals.appendTimes(), cpu, wire)
-          .withCpu(cpuSeconds, load.entries() - skipped);
+      return result(Arrivals.ofBacklog(arrivals.appendTimes()), wire, load.entries() - skipped);
     }
 
     /**
@@ -313,28 +316,28 @@ public final class ConnectBench implements AutoCloseable {
      *
      * @param leadIn the number of entries that cross before the measurement
      */
-    ConnectRound measureLimitedBacklog(long leadIn) throws IOException, InterruptedException {
+    Round measureLimitedBacklog(long leadIn) throws IOException, InterruptedException {
       long first = connect(leadIn);
       Connector reader = connectors.get(connectors.size() - 1);
       clusterOf(reader).pause(reader);
       feed.send(load.entries());
       WireBytes wireBefore = network.wireBytes().orElseThrow();
-      MachineCpu before = beginMeasurement();
+      beginMeasurement();
       long begin = System.currentTimeMillis();
       clusterOf(reader).resume(reader);
       awaitEntry(first + load.entries());
-      Double cpu = endMeasurement(before);
+      endMeasurement();
       WireBytes wire = wireBytesSince(wireBefore, load.entries());
-      return ConnectRound.ofTransfer(load.entries(), arrivals.lastAppendMillis() - begin, cpu, wire)
-          .withCpu(cpuSeconds, load.entries());
+      long millis = arrivals.lastAppendMillis() - begin;
+      return result(Arrivals.ofTransfer(load.entries(), millis), wire, load.entries());
     }
 
-    ConnectRound measureLoad() throws IOException, InterruptedException {
+    Round measureLoad() throws IOException, InterruptedException {
       long first = connect(0);
       WireBytes wireBefore = network.wireBytes().orElse(null);
-      MachineCpu before = beginMeasurement();
+      beginMeasurement();
       NavigableMap<Long, Long> written = feed.sendAtRate(load.perSecond(), load.entries());
-      Double cpu = endMeasurement(before);
+      endMeasurement();
       long arrived = arrivals.lastSequence() - first;
       WireBytes wire = wireBytesSince(wireBefore, arrived);
       boolean liftLimits =
@@ -343,8 +346,21 @@ public final class ConnectBench implements AutoCloseable {
       network.limitLinks(!liftLimits);
       awaitEntry(first + load.entries());
       network.limitLinks(true);
-      return ConnectRound.ofLoad(written, arrivals.appendTimes(), !liftLimits, cpu, wire)
-          .withCpu(cpuSeconds, arrived);
+      return result(Arrivals.ofLoad(written, arrivals.appendTimes(), !liftLimits), wire, arrived);
+    }
+
+    /** Adds the costs of the entries that arrived during the measurement. */
+    private Round result(Metrics metrics, WireBytes wire, long entries) {
+      metrics.wire(wire).machineCpu(utilization);
+      if (entries > 0) {
+        CpuMeter.add(
+            metrics, "CPU us/entry", Maps.transformValues(cpuSeconds, all -> 1e6 * all / entries));
+      }
+      Round round = metrics.round();
+      return round.metrics().containsKey(Round.RATE)
+          ? round
+          : metrics.round(
+              List.of(), List.of("Too few records arrived for a rate. Set more --entries."));
     }
 
     /** Replicates a few entries, so that every task is ready, and returns their number. */
@@ -369,22 +385,20 @@ public final class ConnectBench implements AutoCloseable {
       }
     }
 
-    private MachineCpu beginMeasurement() throws IOException {
+    private void beginMeasurement() throws IOException {
       if (profiler != null) {
         profiler.start();
       }
       meter = new CpuMeter(pids());
-      return MachineCpu.now();
+      machineBefore = MachineCpu.now();
     }
 
-    /** Returns the CPU utilization since the measurement began. */
-    private Double endMeasurement(MachineCpu before) throws IOException {
-      Double utilization = MachineCpu.now().utilizationSince(before);
+    private void endMeasurement() throws IOException {
+      utilization = MachineCpu.now().utilizationSince(machineBefore);
       cpuSeconds = meter.seconds();
       if (profiler != null) {
         profiler.stop(system);
       }
-      return utilization;
     }
 
     /** Returns the number of entries that have arrived by then. */

@@ -1,17 +1,19 @@
 package io.picsou.lab.bench.connect;
 
+import com.google.common.collect.Maps;
 import io.picsou.lab.bench.replica.CompilerMeter;
 import io.picsou.lab.bench.replica.ProcessMeter;
+import io.picsou.lab.bench.rounds.Metrics;
 import java.util.Map;
 import java.util.TreeMap;
 
 /** Measures the CPU time of named processes, and of this one, from its construction on. */
-public final class CpuMeter {
+final class CpuMeter {
   /** The name of this process, which writes the load and samples the copy. */
-  public static final String CLIENT = "client";
+  private static final String CLIENT = "client";
 
   /** The name of the JIT compilers of all other processes. */
-  public static final String COMPILERS = "compilers";
+  private static final String COMPILERS = "compilers";
 
   private final Map<String, Long> pids;
   private final Map<String, CompilerMeter> compilers = new TreeMap<>();
@@ -45,11 +47,18 @@ public final class CpuMeter {
     return nanos;
   }
 
-  /** Returns the time of each process so far, or 0 for one that has exited. */
+  /** Returns the seconds of each process so far, or 0 for one that has exited. */
   Map<String, Double> seconds() {
     Map<String, Double> seconds = new TreeMap<>();
     nanos()
         .forEach((name, now) -> seconds.put(name, Math.max(0, now - startNanos.get(name)) / 1e9));
     return seconds;
+  }
+
+  /** Adds the times of the processes and their sum, which leaves out this process. */
+  static Metrics add(Metrics metrics, String name, Map<String, Double> times) {
+    return metrics
+        .sum(name, Maps.filterKeys(times, process -> !process.equals(CLIENT)))
+        .put(name + " of the load generator", times.get(CLIENT));
   }
 }

@@ -1,7 +1,12 @@
 package io.picsou.lab.bench.connect;
 
-import io.picsou.lab.bench.connect.EtcdResult.Round;
+import io.picsou.lab.bench.rounds.Driver;
+import io.picsou.lab.bench.rounds.Metrics;
+import io.picsou.lab.bench.rounds.Round;
+import io.picsou.lab.bench.rounds.Rounds;
 import io.picsou.lab.bench.rounds.Spread;
+import io.picsou.lab.bench.rounds.SystemResult;
+import io.picsou.lab.bench.rounds.Workspace;
 import io.picsou.lab.bench.workload.EtcdLoad;
 import io.picsou.lab.bench.workload.EtcdServers;
 import io.picsou.lab.bench.workload.TimedWrites;
@@ -12,15 +17,19 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.TimeoutException;
-import java.util.function.BiConsumer;
+import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
-/** One run of one system between two new etcd clusters. Not thread-safe. */
+/**
+ * One run of one system between two new etcd clusters, which is one {@link Round} of the results.
+ * Its servers are new, so it has its own warm-up and rounds for each load. Not thread-safe.
+ */
 public final class EtcdBench {
   /** The systems that it can measure. */
   public static final List<Replicator> SYSTEMS =
@@ -44,31 +53,53 @@ public final class EtcdBench {
   private static final long HEALTH_MILLIS = 500;
   private static final long SAMPLE_MILLIS = 20;
 
+  private static final String MAX_AGE = "max age s";
+
+  /** The system is correct, but too slow. Its backlog would distort any further measurement. */
+  private static final class Behind extends IOException {
+    private static final long serialVersionUID = 1L;
+
+    Behind(String note) {
+      super(note);
+    }
+  }
+
   private final Replicator system;
   private final EtcdOptions options;
-  private final BiConsumer<String, Round> progress;
-  private final List<Round> rounds = new ArrayList<>();
+  private final Consumer<String> progress;
   private final Map<String, Long> pids = new HashMap<>();
-  private Double pause;
-  private boolean gaveUp;
-  private String lost;
+  private final Metrics metrics = new Metrics();
+  private final List<String> notes = new ArrayList<>();
 
-  /**
-   * Prepares a run.
-   *
-   * @param progress takes the name and the result of every round, including uncounted ones
-   */
-  public EtcdBench(Replicator system, EtcdOptions options, BiConsumer<String, Round> progress) {
+  private EtcdBench(Replicator system, EtcdOptions options, Consumer<String> progress) {
     this.system = system;
     this.options = options;
     this.progress = progress;
+  }
+
+  /** Measures the systems, with new servers for each of the runs. */
+  public static List<SystemResult> run(
+      Collection<Replicator> systems, EtcdOptions options, Rounds runs, Path directory)
+      throws IOException, InterruptedException {
+    runs.progress().accept("warming up the load generator");
+    warmUpClient(directory.resolve("client"));
+    Consumer<String> progress = line -> runs.progress().accept("  " + line);
+    List<Driver> drivers = new ArrayList<>();
+    for (Replicator system : systems) {
+      drivers.add(
+          Driver.of(
+              system.name(),
+              () ->
+                  Workspace.inDirectory(directory, new EtcdBench(system, options, progress)::run)));
+    }
+    return runs.run(drivers);
   }
 
   /**
    * Warms up this JVM, which all systems share, so that the first one does not pay for that. It
    * writes to a single etcd member, which also stands in for the copy.
    */
-  public static void warmUpClient(Path directory) throws IOException, InterruptedException {
+  private static void warmUpClient(Path directory) throws IOException, InterruptedException {
     try (EtcdMembers etcd = EtcdServers.of(directory, List.of(Host.loopback("etcd")));
         TimedWrites writes =
             new TimedWrites(etcd.endpoints(), etcd.endpoints(), CLIENT_WARM_UP_BYTES)) {
@@ -87,11 +118,11 @@ public final class EtcdBench {
 
   /**
    * Starts the servers, measures, and stops them. If the system fails or falls behind, the result
-   * says so, and has the rounds until then.
+   * says so, and has the metrics until then.
    *
    * @param directory for the servers' data and logs
    */
-  public EtcdResult run(Path directory) throws InterruptedException {
+  private Round run(Path directory) throws InterruptedException {
     try (EtcdMembers source = startEtcd(directory, Topology.SENDING);
         EtcdMembers target = startEtcd(directory, Topology.RECEIVING);
         EtcdReplication replication =
@@ -116,19 +147,17 @@ public final class EtcdBench {
         measurePause(replication, writes);
       }
       writes.verifyAfter(0);
-      return new EtcdResult(
-          system, rounds, pause, gaveUp, lost, /* problem= */ null, /* failed= */ false);
-    } catch (TimeoutException e) {
-      return new EtcdResult(
-          system, rounds, pause, gaveUp, lost, e.getMessage(), /* failed= */ false);
+    } catch (Behind e) {
+      notes.add(e.getMessage());
     } catch (IOException | RuntimeException e) {
       // gRPC reports an interruption as a failed call.
       if (Thread.interrupted()) {
         throw new InterruptedException(e.toString());
       }
       String problem = Objects.requireNonNullElse(e.getMessage(), e.toString());
-      return new EtcdResult(system, rounds, pause, gaveUp, lost, problem, /* failed= */ true);
+      return metrics.round(List.of(problem), notes);
     }
+    return metrics.round(List.of(), notes);
   }
 
   private EtcdMembers startEtcd(Path directory, String side) throws IOException {
@@ -158,54 +187,60 @@ public final class EtcdBench {
   }
 
   private void measurePause(EtcdReplication replication, TimedWrites writes)
-      throws IOException, InterruptedException, TimeoutException {
+      throws IOException, InterruptedException {
     long before = writes.count();
+    double longest = 0;
     try (EtcdLoad load = writes.start(CRASH_LOAD)) {
       Thread.sleep(CRASH_AFTER_MILLIS);
-      lost = replication.crash();
+      String lost = replication.crash();
       long crashed = System.nanoTime();
+      if (lost != null) {
+        notes.add("It lost " + lost + ".");
+      }
       long watchedNanos = lost == null ? 0 : REBALANCES.toNanos();
-      double longest = 0;
       long newest = crashed;
       while (newest - crashed <= watchedNanos && longest <= options.giveUpSeconds()) {
         Thread.sleep(SAMPLE_MILLIS);
         longest = Math.max(longest, Math.min(secondsSince(newest), secondsSince(crashed)));
         newest = writes.readNewestNanos();
       }
-      gaveUp = longest > options.giveUpSeconds();
-      pause = Math.min(longest, options.giveUpSeconds());
       load.stop();
     }
-    if (gaveUp) {
+    if (longest > options.giveUpSeconds()) {
       replication.checkHealthy();
-      throw new TimeoutException("the run ended there");
+      throw new Behind(
+          "It paused for over %s s, so the run ended there.".formatted(options.giveUpSeconds()));
     }
+    metrics.put("pause s", longest);
     boolean caughtUp =
         secondsUntil(() -> writes.hasAllAfter(before), options.giveUpSeconds()) != null;
     requireEqual(replication, writes, before, caughtUp);
   }
 
   private void measureRounds(EtcdReplication replication, TimedWrites writes)
-      throws IOException, InterruptedException, TimeoutException {
-    List<Round> uncounted = new ArrayList<>();
+      throws IOException, InterruptedException {
     // etcdctl has no JIT compiler to warm up, and no flight recorder.
     int warmUpRounds = system == Replicator.MAKE_MIRROR ? 0 : options.warmUpRounds();
     try (Profiler profiler =
         options.profile() != null && replication instanceof EtcdConnectors connectors
             ? connectors.profiler(options.profile())
             : null) {
-      for (int i = 1; i <= warmUpRounds; i++) {
-        measure("warm-up " + i, options.highestLoad(), replication, writes, uncounted);
-      }
+      Driver highest = driver(options.highestLoad(), replication, writes, round -> {});
+      new Rounds(warmUpRounds, 0, progress).run(List.of(highest));
       for (int load : options.loads()) {
-        for (int i = 1; i <= options.rounds(); i++) {
-          measure("round " + i + " of " + options.rounds(), load, replication, writes, rounds);
+        // A round in which the system falls behind ends the loop, but still counts.
+        List<Round> rounds = new ArrayList<>();
+        try {
+          new Rounds(0, options.rounds(), progress)
+              .run(List.of(driver(load, replication, writes, rounds::add)));
+        } finally {
+          summarize(metrics, load, rounds);
         }
       }
       if (profiler != null) {
         profiler.start();
         try {
-          measure("profile", options.highestLoad(), replication, writes, uncounted);
+          highest.run();
         } finally {
           profiler.stop(system);
         }
@@ -213,38 +248,64 @@ public final class EtcdBench {
     }
   }
 
-  /** Runs one round, which begins with an equal copy, and adds it to the results. */
-  private void measure(
-      String name, int rate, EtcdReplication replication, TimedWrites writes, List<Round> results)
-      throws IOException, InterruptedException, TimeoutException {
-    long before = writes.count();
-    CpuMeter cpu = CpuMeter.separatingCompilers(pids);
-    long begin = System.nanoTime();
-    Spread age = write(writes, rate, options.seconds());
-    double perSecond = (writes.count() - before) / secondsSince(begin);
-    Double equalAfter = secondsUntil(() -> writes.hasAllAfter(before), options.giveUpSeconds());
-    Round round = new Round(rate, perSecond, age, equalAfter, cpu.seconds());
-    results.add(round);
-    progress.accept(name, round);
-    requireEqual(replication, writes, before, equalAfter != null);
+  /** Adds the medians of the rounds at one load, and the highest age in any of them. */
+  static void summarize(Metrics metrics, int load, List<Round> rounds) {
+    SystemResult all = new SystemResult(label(load), List.of(), rounds);
+    for (String metric : rounds.isEmpty() ? Set.<String>of() : rounds.get(0).metrics().keySet()) {
+      metrics.put(
+          all.name() + ": " + (metric.equals(Round.RATE) ? "writes/s" : metric),
+          all.spread(metric)
+              .map(metric.equals(MAX_AGE) ? Spread::max : Spread::median)
+              .orElse(null));
+    }
+  }
+
+  private static String label(int load) {
+    return load == 0 ? "full load" : "load " + load;
+  }
+
+  /** Returns a driver whose rounds begin with an equal copy. */
+  private Driver driver(
+      int load, EtcdReplication replication, TimedWrites writes, Consumer<Round> measured) {
+    return Driver.of(
+        system + " at " + label(load),
+        () -> {
+          long before = writes.count();
+          CpuMeter cpu = CpuMeter.separatingCompilers(pids);
+          long begin = System.nanoTime();
+          Spread age = write(writes, load, options.seconds());
+          double perSecond = (writes.count() - before) / secondsSince(begin);
+          Double equalAfter =
+              secondsUntil(() -> writes.hasAllAfter(before), options.giveUpSeconds());
+          Metrics values =
+              new Metrics()
+                  .put(Round.RATE, perSecond)
+                  .put("median age s", age.median())
+                  .put(MAX_AGE, age.max())
+                  .put("equal after s", equalAfter);
+          Round round = CpuMeter.add(values, "CPU s", cpu.seconds()).round();
+          measured.accept(round);
+          requireEqual(replication, writes, before, equalAfter != null);
+          return round;
+        });
   }
 
   /**
    * Verifies the writes after the given one.
    *
    * @throws IOException if the system has failed, or has lost or changed a write
-   * @throws TimeoutException if it is merely behind. Its backlog would distort any further round
+   * @throws Behind if it has not caught up
    */
   private void requireEqual(
       EtcdReplication replication, TimedWrites writes, long after, boolean caughtUp)
-      throws IOException, InterruptedException, TimeoutException {
+      throws IOException, InterruptedException {
     if (writes.hasLast()) {
       writes.verifyAfter(after);
     }
     replication.checkHealthy();
     if (!caughtUp) {
-      throw new TimeoutException(
-          "the copy had not caught up %s s after the last write, so the run ended there"
+      throw new Behind(
+          "The copy had not caught up %s s after the last write, so the run ended there."
               .formatted(options.giveUpSeconds()));
     }
   }

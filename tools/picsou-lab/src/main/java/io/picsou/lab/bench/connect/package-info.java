@@ -5,8 +5,8 @@
  * WorkerGroup}s that a {@link io.picsou.lab.bench.connect.Topology} describes. In each round,
  * {@code TopicFeed} writes a log to a new topic, and the connectors of one {@link
  * io.picsou.lab.bench.connect.Replicator} copy it to another. {@code TopicTimestamps} then reads
- * the brokers' append times from both topics, from which {@link
- * io.picsou.lab.bench.connect.ConnectRound} computes throughput, lag and latency.
+ * the brokers' append times from both topics, from which {@code Arrivals} computes throughput, lag
+ * and latency. {@link io.picsou.lab.bench.connect.TopicBench} runs these rounds.
  *
  * <p>{@link io.picsou.lab.bench.connect.EtcdBench} measures the whole path between two etcd
  * clusters. Its {@code EtcdReplication} is either {@code EtcdConnectors} on the same brokers and

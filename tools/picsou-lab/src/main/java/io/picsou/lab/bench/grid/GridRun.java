@@ -3,6 +3,7 @@ package io.picsou.lab.bench.grid;
 import io.picsou.lab.bench.compare.CompareOptions.Timing;
 import io.picsou.lab.bench.grid.PointResult.Kind;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,18 +15,13 @@ import java.util.stream.Collectors;
  * does not stop the others. The next run measures it again. Not thread-safe.
  */
 public final class GridRun {
-  /** Receives progress reports, and can cancel the run. */
+  /** Receives progress reports. */
   public interface Watch {
     /** Reports a corrupt result file, which will be replaced. */
     void damaged(String message);
 
-    /**
-     * Reports which points are running.
-     *
-     * @param done the elapsed part of {@link #total}
-     * @throws InterruptedException to cancel the run
-     */
-    void running(String what, Duration done) throws InterruptedException;
+    /** Reports which points run next. */
+    void running(String what);
 
     /** Reports a result that has been stored, which may be a failure. */
     void finished(PointResult result);
@@ -36,7 +32,6 @@ public final class GridRun {
   private final Timing timing;
   private final Watch watch;
   private final List<PointResult> failed = new ArrayList<>();
-  private Duration done = Duration.ZERO;
 
   public GridRun(ResultStore store, PointRunner runner, Timing timing, Watch watch) {
     this.store = store;
@@ -88,30 +83,31 @@ public final class GridRun {
   /**
    * Measures points and writes a file for each.
    *
+   * @param directory for temporary files
    * @return the failed results
    * @throws IOException if results cannot be written
    * @throws InterruptedException if the run was cancelled; stored results are kept
    */
-  public List<PointResult> run(List<Point> points) throws IOException, InterruptedException {
+  public List<PointResult> run(List<Point> points, Path directory)
+      throws IOException, InterruptedException {
     for (List<Point> group : runner.sideBySide(points)) {
-      watch.running(describe(group), done);
-      measure(group);
-      done = done.plus(runner.total(group, timing));
+      measure(group, directory);
     }
     return failed;
   }
 
   /** If a group fails as a whole, its points are retried one by one. */
-  private void measure(List<Point> group) throws IOException, InterruptedException {
+  private void measure(List<Point> group, Path directory) throws IOException, InterruptedException {
+    watch.running(describe(group));
     List<PointResult> results;
     try {
-      results = runner.run(group, timing, time -> watch.running(describe(group), done.plus(time)));
+      results = runner.run(group, timing, directory);
     } catch (IOException | RuntimeException e) {
       if (group.size() == 1) {
         keep(PointResult.failed(runner.kind(), group.get(0), timing, reason(e)));
       } else {
         for (Point point : group) {
-          measure(List.of(point));
+          measure(List.of(point), directory);
         }
       }
       return;

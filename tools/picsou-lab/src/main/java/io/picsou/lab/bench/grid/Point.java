@@ -1,6 +1,5 @@
 package io.picsou.lab.bench.grid;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
 import io.picsou.lab.bench.compare.ClusterOptions;
 import io.picsou.lab.bench.compare.ClusterOptions.Preset;
 import io.picsou.lab.bench.compare.ClusterOptions.ThresholdOptions;
@@ -33,7 +32,6 @@ import java.util.Optional;
  * @param load the entries per second that the source commits, or 0 for as many as possible
  * @param limits the limits of the network, or {@link Limits#NONE}
  */
-@JsonInclude(JsonInclude.Include.NON_NULL)
 public record Point(
     String system,
     Application application,
@@ -47,10 +45,6 @@ public record Point(
 
   /** The largest cluster size in the paper's evaluation. */
   private static final int MAX_MEASURED_REPLICAS = 19;
-
-  public Point {
-    limits = limits == null ? Limits.NONE : limits; // Older result files have no limits.
-  }
 
   /** Returns a point with the file workload, no faults and the connectors' default settings. */
   public static Point of(String system, int replicas, int bytes) {

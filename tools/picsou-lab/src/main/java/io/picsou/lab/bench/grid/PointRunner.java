@@ -3,6 +3,7 @@ package io.picsou.lab.bench.grid;
 import io.picsou.lab.bench.compare.CompareOptions.Timing;
 import io.picsou.lab.bench.grid.PointResult.Kind;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -12,16 +13,6 @@ import java.util.stream.Collectors;
 
 /** Measures points, or simulates them. */
 public interface PointRunner {
-  /** Receives progress reports, and can cancel the run. */
-  interface Watch {
-    /**
-     * Reports the elapsed part of {@link #total}.
-     *
-     * @throws InterruptedException to cancel the run
-     */
-    void running(Duration done) throws InterruptedException;
-  }
-
   /** Returns the kind of results that this runner produces. */
   default Kind kind() {
     return Kind.MEASURED;
@@ -41,10 +32,11 @@ public interface PointRunner {
   /**
    * Runs one group from {@link #sideBySide}.
    *
+   * @param directory for temporary files
    * @return one result for each point, in the same order
    * @throws IOException if a failure leaves the whole group without results
    * @throws InterruptedException if the run was cancelled
    */
-  List<PointResult> run(List<Point> points, Timing timing, Watch watch)
+  List<PointResult> run(List<Point> points, Timing timing, Path directory)
       throws IOException, InterruptedException;
 }

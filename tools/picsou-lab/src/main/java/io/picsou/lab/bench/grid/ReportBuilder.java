@@ -7,6 +7,8 @@ import io.picsou.lab.bench.grid.Report.Section;
 import io.picsou.lab.bench.grid.Report.Series;
 import io.picsou.lab.bench.grid.Report.Value;
 import io.picsou.lab.bench.rounds.Environment;
+import io.picsou.lab.bench.rounds.Metrics;
+import io.picsou.lab.bench.rounds.Round;
 import io.picsou.lab.bench.rounds.Spread;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -56,28 +58,30 @@ public final class ReportBuilder {
   private List<Value> values(Y y, SortedMap<Integer, Point> line, Kind kind) {
     List<Value> values = new ArrayList<>();
     line.forEach((x, point) ->
-        best(point, kind)
-            .filter(found -> y != Y.COPIES || found.summary().wire() != null)
-            .ifPresent(found -> values.add(value(y, x, found))));
+        best(point, kind).flatMap(found -> value(y, x, found)).ifPresent(values::add));
     return values;
   }
 
-  private static Value value(Y y, int x, PointResult result) {
-    if (y == Y.COPIES) {
-      double copies = result.summary().wire().copies();
-      return new Value(x, copies, copies, copies, 0, result.rounds().size());
-    }
-    Spread entries = result.summary().entriesPerSecond();
-    Spread shown = y == Y.ENTRIES ? entries : result.summary().megabytesPerSecond();
-    double unit = shown.median() / entries.median();
-    int rounds = result.rounds() == null ? 0 : result.rounds().size();
-    return new Value(
-        x,
-        shown.median(),
-        shown.min(),
-        shown.max(),
-        result.summary().quacksPerSecond() * unit,
-        rounds);
+  private static Optional<Value> value(Y y, int x, PointResult result) {
+    double entries = result.spread(Round.RATE).orElseThrow().median();
+    double quacks =
+        y == Y.COPIES ? 0 : result.spread(Metrics.QUACKS).map(Spread::median).orElse(0.0);
+    String metric =
+        switch (y) {
+          case ENTRIES -> Round.RATE;
+          case MEGABYTES -> Metrics.MEGABYTES;
+          case COPIES -> Metrics.COPIES;
+        };
+    return result
+        .spread(metric)
+        .map(shown ->
+            new Value(
+                x,
+                shown.median(),
+                shown.min(),
+                shown.max(),
+                quacks * shown.median() / entries,
+                result.rounds().size()));
   }
 
   /** Returns the successful result of a point that was measured for the longest time. */
@@ -113,8 +117,8 @@ public final class ReportBuilder {
   private Optional<String> failure(Point point, Kind kind) {
     return content.results().stream()
         .filter(result -> result.kind() == kind && result.point().equals(point))
+        .filter(PointResult::failed)
         .map(PointResult::failure)
-        .filter(Objects::nonNull)
         .findFirst();
   }
 

@@ -1,15 +1,14 @@
 package io.picsou.lab.bench.grid;
 
-import com.fasterxml.jackson.annotation.JsonInclude;
+import static com.google.common.base.Preconditions.checkArgument;
+
 import com.fasterxml.jackson.core.JsonProcessingException;
-import com.fasterxml.jackson.databind.DeserializationFeature;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.JsonNode;
 import io.picsou.lab.bench.compare.CompareOptions.Timing;
 import io.picsou.lab.bench.grid.PointResult.Kind;
+import io.picsou.lab.bench.rounds.Results;
+import java.io.FileOutputStream;
 import java.io.IOException;
-import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -28,12 +27,6 @@ import java.util.Optional;
  */
 public final class ResultStore {
   private static final String TEMPORARY = ".tmp";
-  private static final ObjectMapper MAPPER =
-      JsonMapper.builder()
-          .enable(SerializationFeature.INDENT_OUTPUT)
-          .disable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
-          .defaultPropertyInclusion(JsonInclude.Value.ALL_NON_NULL)
-          .build();
 
   /** A file that cannot be used. */
   public record Damage(String file, String reason) {}
@@ -110,18 +103,10 @@ public final class ResultStore {
     Files.createDirectories(points);
     Path file = points.resolve(result.fileName());
     Path temporary = points.resolve(result.fileName() + TEMPORARY);
-    byte[] content = MAPPER.writeValueAsBytes(result);
-    try (FileChannel channel =
-        FileChannel.open(
-            temporary,
-            StandardOpenOption.CREATE,
-            StandardOpenOption.TRUNCATE_EXISTING,
-            StandardOpenOption.WRITE)) {
-      ByteBuffer rest = ByteBuffer.wrap(content);
-      while (rest.hasRemaining()) {
-        channel.write(rest);
-      }
-      channel.force(true);
+    // Unlike a channel, a stream finishes the file even if the thread is interrupted.
+    try (FileOutputStream out = new FileOutputStream(temporary.toFile())) {
+      out.write(Results.JSON.writeValueAsBytes(result.toResults()));
+      out.getFD().sync();
     }
     Files.move(
         temporary, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
@@ -160,12 +145,10 @@ public final class ResultStore {
   private static PointResult read(Path file) throws IOException, DamagedResultException {
     byte[] content = Files.readAllBytes(file);
     try {
-      PointResult result = MAPPER.readValue(content, PointResult.class);
-      if (result == null) {
-        throw new IllegalArgumentException("it is empty");
-      }
-      result.check();
-      return result;
+      JsonNode json = Results.JSON.readTree(content);
+      checkArgument(json.isObject(), "it is not a JSON object");
+      checkArgument(!json.has("kind"), "it has the format of release 1.9.0 or an older one");
+      return PointResult.of(Results.JSON.treeToValue(json, Results.class));
     } catch (JsonProcessingException e) {
       throw new DamagedResultException(file, e.getOriginalMessage());
     } catch (IllegalArgumentException e) {

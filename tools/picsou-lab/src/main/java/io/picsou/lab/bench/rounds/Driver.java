@@ -5,6 +5,35 @@ import java.util.List;
 
 /** Measures one system of a benchmark. */
 public interface Driver {
+  /** Measures one round. */
+  interface Run {
+    Round run() throws IOException, InterruptedException;
+  }
+
+  /** Returns a driver that warms up with ordinary rounds. */
+  static Driver of(String name, Run counted) {
+    return of(name, counted, counted);
+  }
+
+  static Driver of(String name, Run counted, Run warmUp) {
+    return new Driver() {
+      @Override
+      public String name() {
+        return name;
+      }
+
+      @Override
+      public Round run() throws IOException, InterruptedException {
+        return counted.run();
+      }
+
+      @Override
+      public Round warmUp() throws IOException, InterruptedException {
+        return warmUp.run();
+      }
+    };
+  }
+
   /** Returns the name of the system, which heads its column. */
   String name();
 

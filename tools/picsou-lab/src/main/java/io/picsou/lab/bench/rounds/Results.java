@@ -9,6 +9,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
  * The results of a benchmark. Its components are the fields of the JSON that every benchmark
@@ -42,15 +43,51 @@ public record Results(
 
   /** Returns what the verifications have found, which is an empty list after a good run. */
   public List<String> problems() {
-    List<String> problems = new ArrayList<>();
+    return ofEachRound(Round::problems);
+  }
+
+  private List<String> ofEachRound(Function<Round, List<String>> texts) {
+    List<String> lines = new ArrayList<>();
     for (SystemResult system : systems) {
       for (int i = 0; i < system.rounds().size(); i++) {
-        for (String problem : system.rounds().get(i).problems()) {
-          problems.add(system.name() + " in round " + (i + 1) + ": " + problem);
+        for (String text : texts.apply(system.rounds().get(i))) {
+          lines.add(system.name() + " in round " + (i + 1) + ": " + text);
         }
       }
     }
-    return problems;
+    return lines;
+  }
+
+  /**
+   * Adds the metric "times NAME", which is each rate divided by the median rate of that system.
+   * Nothing is added if that system has no rate, or is the only one.
+   */
+  public Results withRatioTo(String name) {
+    double base =
+        system(name).flatMap(system -> system.spread(Round.RATE)).map(Spread::median).orElse(0.0);
+    if (base == 0 || systems.size() == 1) {
+      return this;
+    }
+    List<SystemResult> compared = new ArrayList<>();
+    for (SystemResult system : systems) {
+      List<Round> rounds =
+          system.rounds().stream().map(round -> withRatio(round, "times " + name, base)).toList();
+      compared.add(new SystemResult(system.name(), system.settings(), rounds));
+    }
+    return new Results(parameters, environment, compared, notes);
+  }
+
+  private static Round withRatio(Round round, String ratio, double base) {
+    Metrics metrics = new Metrics();
+    round
+        .metrics()
+        .forEach((name, value) -> {
+          metrics.put(name, value);
+          if (name.equals(Round.RATE)) {
+            metrics.put(ratio, value / base);
+          }
+        });
+    return metrics.round(round.problems(), round.notes());
   }
 
   /** Returns a header with the systems, and a row for each metric. */
@@ -73,6 +110,12 @@ public record Results(
     Table.print(table(), 1, out);
     out.println();
     notes.forEach(out::println);
+    ofEachRound(Round::notes).forEach(out::println);
+    printVerdict(out);
+  }
+
+  /** Prints the problems, and whether all rounds have passed. */
+  public void printVerdict(PrintWriter out) {
     problems().forEach(problem -> out.println("PROBLEM: " + problem));
     out.println(
         problems().isEmpty()

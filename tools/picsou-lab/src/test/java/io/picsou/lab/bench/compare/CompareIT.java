@@ -3,7 +3,6 @@ package io.picsou.lab.bench.compare;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
 import io.picsou.cli.Picsou;
 import io.picsou.lab.bench.compare.ClusterOptions.Preset;
 import io.picsou.lab.bench.compare.ClusterOptions.ThresholdOptions;
@@ -12,9 +11,12 @@ import io.picsou.lab.bench.compare.CompareOptions.Limits;
 import io.picsou.lab.bench.compare.CompareOptions.Source;
 import io.picsou.lab.bench.compare.CompareOptions.Timing;
 import io.picsou.lab.bench.compare.CompareOptions.Workload;
-import io.picsou.lab.bench.compare.CompareResult.SystemResult;
 import io.picsou.lab.bench.replica.CorruptingHost;
 import io.picsou.lab.bench.replica.FaultMode;
+import io.picsou.lab.bench.rounds.Metrics;
+import io.picsou.lab.bench.rounds.Results;
+import io.picsou.lab.bench.rounds.Round;
+import io.picsou.lab.bench.rounds.SystemResult;
 import io.picsou.lab.bench.workload.Payloads;
 import io.picsou.testkit.LocalKafka;
 import io.picsou.testkit.LocalKafkaOptions;
@@ -56,59 +58,49 @@ class CompareIT {
     return new ClusterOptions(replicas, replicas, List.of(), thresholds, faults, duplex);
   }
 
-  private CompareResult compare(CompareOptions options, Class<?> main)
+  private Results compare(CompareOptions options, Class<?> main)
       throws IOException, InterruptedException {
-    return new Comparison(options, main, "test", directory, (what, done) -> {}).run();
+    return new Comparison(options, main, "test", line -> {}).run(directory);
   }
 
-  private static final List<String> WITHOUT_QUACKS = List.of("OST", "KAFKA");
-
-  private static void assertFine(CompareResult result) {
+  private static void assertFine(Results result) {
     assertThat(result.problems()).isEmpty();
-    assertThat(result.ceiling().summary().entriesPerSecond().median()).isPositive();
-    for (SystemResult system : result.systems()) {
-      assertThat(system.summary().entriesPerSecond().min()).as(system.name()).isPositive();
-      if (WITHOUT_QUACKS.contains(system.name())) {
-        assertThat(system.summary().quacksPerSecond()).as(system.name()).isZero();
-      } else {
-        assertThat(system.summary().quacksPerSecond()).as(system.name()).isPositive();
+    assertThat(metrics(result, Comparison.CEILING).get(Round.RATE)).isPositive();
+    for (String name : ((CompareOptions) result.parameters()).systems()) {
+      Map<String, Double> metrics = metrics(result, name);
+      for (String metric : List.of(Round.RATE, "CPU s", "peak MB", "verified entries")) {
+        assertThat(metrics.get(metric)).as("%s of %s", metric, name).isPositive();
       }
-      assertThat(system.summary().wire().crossBytes()).as(system.name()).isGreaterThan(100);
-      assertThat(system.summary().cpuSeconds()).as(system.name()).isPositive();
-      assertThat(system.summary().peakMegabytes()).as(system.name()).isPositive();
-      assertThat(system.rounds().get(0).verdict().entries()).as(system.name()).isPositive();
+      assertThat(metrics.getOrDefault(Metrics.QUACKS, 0.0) > 0)
+          .as("%s has QUACKs", name)
+          .isEqualTo(name.equals("PICSOU"));
+      assertThat(metrics.get(Metrics.CROSS_BYTES)).as(name).isGreaterThan(100);
     }
   }
 
-  /** One system of each kind; {@code DemoComparisonIT} has all. */
+  /** One system of each kind; {@code DemoComparisonIT} has all of the paper's protocols. */
   @Test
   void everyKindOfSystemKeepsItsGuarantee() throws Exception {
     List<String> kinds = List.of("PICSOU", "OST", "KAFKA");
     CompareOptions options =
         new CompareOptions(
             kinds, pair(2, FaultMode.CORRECT, false), MEMORY, SHORT, TOGETHER, Map.of());
-    CompareResult result = compare(options, Picsou.class);
+    Results result = compare(options, Picsou.class);
     assertFine(result);
-    assertThat(result.systems()).extracting(SystemResult::name).isEqualTo(kinds);
-    assertThat(round(result, "KAFKA").cpuSeconds()).containsOnlyKeys("all", "servers");
-    assertThat(round(result, "KAFKA").cpuSeconds().get("servers")).isPositive();
-    assertThat(round(result, "KAFKA").peakMegabytes().get("servers")).isGreaterThan(100);
-    assertThat(round(result, "PICSOU").cpuSeconds()).containsOnlyKeys("all");
-    assertCanBeReadAgain(result);
+    assertThat(result.systems())
+        .extracting(SystemResult::name)
+        .containsExactly("PICSOU", "OST", "KAFKA", Comparison.CEILING);
+    assertThat(metrics(result, "KAFKA").get("CPU s of servers")).isPositive();
+    assertThat(metrics(result, "KAFKA").get("peak MB of servers")).isGreaterThan(100);
+    assertThat(metrics(result, "PICSOU")).doesNotContainKey("CPU s of servers");
+    Results read = Results.JSON.readValue(Results.JSON.writeValueAsString(result), Results.class);
+    assertThat(read.systems()).isEqualTo(result.systems());
+    assertThat(Results.JSON.convertValue(read.parameters(), CompareOptions.class))
+        .isEqualTo(options);
   }
 
-  private static void assertCanBeReadAgain(CompareResult result) throws IOException {
-    ObjectMapper mapper = new ObjectMapper();
-    String json = mapper.writeValueAsString(result);
-    assertThat(mapper.readValue(json, CompareResult.class)).isEqualTo(result);
-  }
-
-  private static RoundResult round(CompareResult result, String name) {
-    return result.systems().stream()
-        .filter(system -> system.name().equals(name))
-        .map(system -> system.rounds().get(0))
-        .findFirst()
-        .orElseThrow();
+  private static Map<String, Double> metrics(Results result, String name) {
+    return result.system(name).orElseThrow().rounds().get(0).metrics();
   }
 
   @Test
@@ -126,14 +118,15 @@ class CompareIT {
               SHORT,
               existing,
               Map.of("linger.ms", "2", "partitions.per.replica", "3", "stripe.entries", "7"));
-      CompareResult result = compare(options, Picsou.class);
+      Results result = compare(options, Picsou.class);
       assertThat(result.problems()).isEmpty();
-      RoundResult round = round(result, "KAFKA");
-      assertThat(round.perLink()).hasSize(2).allMatch(rate -> rate > 0);
-      assertThat(round.wire().crossBytes() / round.wire().copies())
+      Map<String, Double> metrics = metrics(result, "KAFKA");
+      assertThat(metrics.get("entries/s from A")).isPositive();
+      assertThat(metrics.get("entries/s from B")).isPositive();
+      assertThat(metrics.get(Metrics.CROSS_BYTES) / metrics.get(Metrics.COPIES))
           .as("compressed bytes per published entry")
           .isBetween(1.0, Payloads.kubernetes().bytes() / 2.0);
-      assertThat(round.cpuSeconds()).containsOnlyKeys("all");
+      assertThat(metrics).doesNotContainKey("CPU s of servers");
       await().untilAsserted(() -> assertThat(admin.listTopics().names().get()).isEmpty());
     }
   }
@@ -144,13 +137,14 @@ class CompareIT {
     CompareOptions options =
         new CompareOptions(
             List.of("PICSOU"), pair(2, FaultMode.CORRECT, true), durable, SHORT, EACH, Map.of());
-    CompareResult result = compare(options, Picsou.class);
+    Results result = compare(options, Picsou.class);
     assertFine(result);
-    RoundResult round = result.systems().get(0).rounds().get(0);
-    assertThat(round.perLink()).hasSize(2);
-    assertThat(round.cpuSeconds()).containsOnlyKeys("A", "B");
-    assertThat(round.latency().count()).isBetween(3_000L, 6_000L);
-    assertThat(round.latency().p50()).isPositive().isLessThanOrEqualTo(round.latency().p99());
+    Map<String, Double> metrics = metrics(result, "PICSOU");
+    assertThat(metrics)
+        .containsKeys("entries/s from A", "entries/s from B", "CPU s of A", "CPU s of B");
+    assertThat(metrics.get("latency p50 ms"))
+        .isPositive()
+        .isLessThanOrEqualTo(metrics.get("latency p99 ms"));
   }
 
   @Test
@@ -159,8 +153,7 @@ class CompareIT {
       CompareOptions options =
           new CompareOptions(
               List.of("PICSOU"), pair(4, faults, false), MEMORY, WITH_FAULTS, TOGETHER, Map.of());
-      Path own = Files.createDirectory(directory.resolve(faults.name()));
-      assertFine(new Comparison(options, Picsou.class, "test", own, (what, done) -> {}).run());
+      assertFine(compare(options, Picsou.class));
     }
   }
 

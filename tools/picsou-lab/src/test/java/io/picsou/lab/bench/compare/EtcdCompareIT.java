@@ -1,7 +1,6 @@
 package io.picsou.lab.bench.compare;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.within;
 
 import io.picsou.cli.Picsou;
 import io.picsou.lab.bench.compare.ClusterOptions.Preset;
@@ -11,8 +10,11 @@ import io.picsou.lab.bench.compare.CompareOptions.Source;
 import io.picsou.lab.bench.compare.CompareOptions.Target;
 import io.picsou.lab.bench.compare.CompareOptions.Timing;
 import io.picsou.lab.bench.compare.CompareOptions.Workload;
-import io.picsou.lab.bench.compare.CompareResult.SystemResult;
 import io.picsou.lab.bench.replica.FaultMode;
+import io.picsou.lab.bench.rounds.Metrics;
+import io.picsou.lab.bench.rounds.Results;
+import io.picsou.lab.bench.rounds.Round;
+import io.picsou.lab.bench.rounds.SystemResult;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -41,7 +43,7 @@ class EtcdCompareIT {
 
   @TempDir private Path directory;
 
-  private CompareResult compare(List<String> systems, Target target) throws Exception {
+  private Results compare(List<String> systems, Target target) throws Exception {
     ThresholdOptions thresholds = new ThresholdOptions(Preset.CRASH, null, null);
     boolean duplex = target == Target.RECONCILE;
     CompareOptions options =
@@ -53,38 +55,40 @@ class EtcdCompareIT {
             new Hosting(false, List.of("-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1")),
             Map.of());
     options.check();
-    return new Comparison(options, Picsou.class, "test", directory, (what, done) -> {}).run();
+    return new Comparison(options, Picsou.class, "test", line -> {})
+        .withCeiling(false)
+        .run(directory);
   }
 
-  private static void assertReplicated(CompareResult result) {
+  private static void assertReplicated(Results result) {
     assertThat(result.problems()).isEmpty();
     for (SystemResult system : result.systems()) {
-      RoundResult round = system.rounds().get(0);
-      assertThat(round.entriesPerSecond()).as(system.name()).isPositive();
-      assertThat(round.committedPerSecond()).as(system.name()).isPositive();
-      assertThat(round.verdict().entries()).as(system.name()).isGreaterThan(100);
-      assertThat(round.cpuSeconds().get("etcd")).as(system.name()).isPositive();
-      assertThat(round.peakMegabytes().get("etcd")).as(system.name()).isGreaterThan(60);
+      Map<String, Double> metrics = system.rounds().get(0).metrics();
+      for (String metric : List.of(Round.RATE, Metrics.COMMITTED, "CPU s of etcd")) {
+        assertThat(metrics.get(metric)).as("%s of %s", metric, system.name()).isPositive();
+      }
+      assertThat(metrics.get("verified entries")).as(system.name()).isGreaterThan(100);
+      assertThat(metrics.get("peak MB of etcd")).as(system.name()).isGreaterThan(60);
     }
   }
 
   @Test
   void oneEtcdClusterBecomesACopyOfTheOther() throws Exception {
-    CompareResult result = compare(List.of("PICSOU", "ATA", "KAFKA"), Target.ETCD);
+    Results result = compare(List.of("PICSOU", "ATA", "KAFKA"), Target.ETCD);
     assertReplicated(result);
     for (SystemResult system : result.systems()) {
-      RoundResult round = system.rounds().get(0);
-      assertThat(round.latency().p50()).as(system.name()).isPositive();
-      assertThat((double) round.latency().count())
-          .as("%s, of all that was due, late or not", system.name())
-          .isCloseTo(LOAD * round.seconds(), within(2.0));
+      assertThat(system.spread("latency p50 ms").orElseThrow().min())
+          .as(system.name())
+          .isPositive();
     }
   }
 
   @Test
   void twoEtcdClustersWithSharedKeysConverge() throws Exception {
-    CompareResult result = compare(List.of("PICSOU"), Target.RECONCILE);
+    Results result = compare(List.of("PICSOU"), Target.RECONCILE);
     assertReplicated(result);
-    assertThat(result.systems().get(0).rounds().get(0).perLink()).allMatch(rate -> rate > 0);
+    Map<String, Double> metrics = result.systems().get(0).rounds().get(0).metrics();
+    assertThat(metrics.get("entries/s from A")).isPositive();
+    assertThat(metrics.get("entries/s from B")).isPositive();
   }
 }

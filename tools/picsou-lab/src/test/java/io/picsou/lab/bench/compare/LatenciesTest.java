@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.within;
 
 import io.picsou.lab.bench.replica.ReplicaReport;
 import java.util.List;
+import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
 /** One entry per millisecond, from a second after the clock's zero. */
@@ -32,18 +33,18 @@ class LatenciesTest {
   void theLastReceiverCounts() {
     ReplicaReport fast = receiver(null, 50, at(50), 100, at(101));
     ReplicaReport slow = receiver(null, 100, at(130));
-    RoundResult.Latency latency = latencies.between(List.of(fast, slow), at(99), at(100));
-    assertThat(latency.count()).isEqualTo(1);
-    assertThat(latency.max()).isCloseTo(30, within(30 * DIGITS));
+    Histogram latency = latencies.between(List.of(fast, slow), at(99), at(100));
+    assertThat(latency.getTotalCount()).isEqualTo(1);
+    assertThat(latency.getMaxValue() / 1e6).isCloseTo(30, within(30 * DIGITS));
   }
 
   @Test
   void allEntriesThatWaitForAStalledSystemCount() {
     ReplicaReport stalled = receiver(null, 10, at(10), 1_000, at(1_000));
-    RoundResult.Latency latency = latencies.between(List.of(stalled), at(0), at(1_000));
-    assertThat(latency.count()).isEqualTo(1_000);
-    assertThat(latency.p50()).isCloseTo(489, within(489 * DIGITS));
-    assertThat(latency.p99()).isCloseTo(979, within(979 * DIGITS));
+    Histogram latency = latencies.between(List.of(stalled), at(0), at(1_000));
+    assertThat(latency.getTotalCount()).isEqualTo(1_000);
+    assertThat(latency.getValueAtPercentile(50) / 1e6).isCloseTo(489, within(489 * DIGITS));
+    assertThat(latency.getValueAtPercentile(99) / 1e6).isCloseTo(979, within(979 * DIGITS));
   }
 
   @Test
@@ -52,13 +53,13 @@ class LatenciesTest {
     long[] even = {2, 2};
     ReplicaReport first = receiver(odd, 1, at(3), 3, at(5));
     ReplicaReport second = receiver(even, 2, at(9));
-    RoundResult.Latency latency = latencies.between(List.of(first, second), at(0), at(4));
-    assertThat(latency.count()).as("entry 4 is lost").isEqualTo(3);
-    assertThat(latency.max()).isCloseTo(7, within(7 * DIGITS));
+    Histogram latency = latencies.between(List.of(first, second), at(0), at(4));
+    assertThat(latency.getTotalCount()).as("entry 4 is lost").isEqualTo(3);
+    assertThat(latency.getMaxValue() / 1e6).isCloseTo(7, within(7 * DIGITS));
   }
 
   @Test
   void withoutEntriesThereIsNoLatency() {
-    assertThat(latencies.between(List.of(receiver(null)), at(0), at(100))).isNull();
+    assertThat(latencies.between(List.of(receiver(null)), at(0), at(100)).getTotalCount()).isZero();
   }
 }

@@ -8,6 +8,8 @@ import io.picsou.lab.bench.replica.ReplicaKind;
 import io.picsou.lab.bench.replica.ReplicaSample;
 import io.picsou.lab.bench.replica.RolePlan;
 import io.picsou.lab.bench.replica.Traffic;
+import io.picsou.lab.bench.rounds.Metrics;
+import io.picsou.lab.bench.rounds.Round;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
@@ -64,11 +66,10 @@ class MeasurementTest {
 
   @Test
   void theSlowestCorrectReceiverCountsAfterTheWarmUp() {
-    Measurement measured = measured(Guarantee.EVERYTHING);
-    assertThat(measured.seconds()).isEqualTo(2);
-    assertThat(measured.perLink()).containsExactly(150.0);
-    assertThat(measured.quacks()).containsExactly(200.0);
-    assertThat(measured.curve()).containsExactly(50.0, 150.0);
+    Metrics metrics = new Metrics();
+    measured(Guarantee.EVERYTHING).addRates(metrics, 10_000);
+    assertThat(metrics.round().metrics())
+        .isEqualTo(Map.of(Round.RATE, 150.0, Metrics.MEGABYTES, 1.5, Metrics.QUACKS, 200.0));
   }
 
   /** The source commits 100 entries per second. */
@@ -104,22 +105,25 @@ class MeasurementTest {
 
   @Test
   void sharesAddUp() {
-    assertThat(measured(Guarantee.SHARE).perLink()).containsExactly(350.0);
+    assertThat(measured(Guarantee.SHARE).rate()).isEqualTo(350);
   }
 
   @Test
   void costsAreThoseOfTheMeasuredTime() {
-    Measurement measured = measured(Guarantee.EVERYTHING);
-    assertThat(measured.cpuSeconds()).containsExactly(Map.entry("all", 1.0));
-    assertThat(measured.peakMegabytes()).containsExactly(Map.entry("all", 100.0));
+    Metrics metrics = new Metrics();
+    measured(Guarantee.EVERYTHING).addCosts(metrics);
+    assertThat(metrics.round().metrics())
+        .isEqualTo(Map.of("CPU s", 1.0, "peak MB", 100.0, "warm-up s", 1.0, "measured s", 2.0));
   }
 
   @Test
   void entriesInTransitDoNotDistortTheTraffic() {
-    RoundResult.Wire wire = measured(Guarantee.EVERYTHING).wire(sample(5, 700, 700, 700));
-    assertThat(wire.copies()).isEqualTo(3);
-    assertThat(wire.busiestSender()).isEqualTo(2);
-    assertThat(wire.crossBytes()).isEqualTo(20);
-    assertThat(wire.ackBytes()).isEqualTo(1);
+    Metrics metrics = new Metrics();
+    measured(Guarantee.EVERYTHING).addTraffic(metrics, sample(5, 700, 700, 700));
+    assertThat(metrics.round().metrics())
+        .containsEntry(Metrics.COPIES, 3.0)
+        .containsEntry(Comparison.BUSIEST_SENDER, 2.0)
+        .containsEntry(Metrics.CROSS_BYTES, 20.0)
+        .containsEntry(Metrics.ACK_BYTES, 1.0);
   }
 }

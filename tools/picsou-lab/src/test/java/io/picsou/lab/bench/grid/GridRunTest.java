@@ -28,7 +28,7 @@ class GridRunTest implements GridRun.Watch {
   private final List<List<Point>> runs = new ArrayList<>();
   private final List<String> damages = new ArrayList<>();
   private final List<PointResult> finished = new ArrayList<>();
-  private final List<Duration> progress = new ArrayList<>();
+  private final List<String> progress = new ArrayList<>();
   private Set<Point> failing = Set.of();
   private int interruptAfter = Integer.MAX_VALUE;
 
@@ -41,9 +41,11 @@ class GridRunTest implements GridRun.Watch {
         }
 
         @Override
-        public List<PointResult> run(List<Point> points, Timing timing, Watch watch)
+        public List<PointResult> run(List<Point> points, Timing timing, Path files)
             throws IOException, InterruptedException {
-          watch.running(Duration.ZERO);
+          if (finished.size() >= interruptAfter) {
+            throw new InterruptedException();
+          }
           runs.add(points);
           if (points.stream().anyMatch(failing::contains)) {
             throw new IOException("a host died");
@@ -63,11 +65,8 @@ class GridRunTest implements GridRun.Watch {
   }
 
   @Override
-  public void running(String what, Duration done) throws InterruptedException {
-    progress.add(done);
-    if (finished.size() >= interruptAfter) {
-      throw new InterruptedException();
-    }
+  public void running(String what) {
+    progress.add(what);
   }
 
   @Override
@@ -79,14 +78,14 @@ class GridRunTest implements GridRun.Watch {
     runs.clear();
     finished.clear();
     GridRun run = new GridRun(store, runner, SampleResults.TIMING, this);
-    return run.run(run.missing(POINTS));
+    return run.run(run.missing(POINTS), directory);
   }
 
   @Test
   void rivalsAreMeasuredSideBySideAndEachGetsAFile() throws Exception {
     assertThat(start()).isEmpty();
     assertThat(runs).containsExactly(List.of(PICSOU, ATA), List.of(LARGE));
-    assertThat(progress.get(progress.size() - 1)).isEqualTo(Duration.ofSeconds(2));
+    assertThat(progress).containsExactly("PICSOU,ATA n4-100B", "PICSOU n19-100B");
     assertThat(store.all().results())
         .extracting(PointResult::point)
         .containsExactlyInAnyOrderElementsOf(POINTS);

@@ -108,9 +108,7 @@ class ReportTest {
   @Test
   void aFailureIsAGapWithItsReason() throws Exception {
     PointResult good = SampleResults.of(Point.of("LL", 4, 100), Kind.MEASURED);
-    store.write(
-        new PointResult(
-            Kind.MEASURED, good.point(), good.timing(), null, "B1 <died>", null, List.of(), null));
+    store.write(PointResult.failed(Kind.MEASURED, good.point(), good.timing(), "B1 <died>"));
     assertThat(section("100B").gaps()).contains(new Gap("LL at 4", "B1 <died>"));
     assertThat(Files.readString(ReportFiles.write(report(), directory)))
         .contains("B1 &lt;died&gt;");
@@ -122,14 +120,7 @@ class ReportTest {
     Timing shorter = new Timing(1, 0.5, 3);
     store.write(
         new PointResult(
-            Kind.MEASURED,
-            other.point(),
-            shorter,
-            other.environment(),
-            null,
-            null,
-            other.rounds(),
-            other.summary()));
+            Kind.MEASURED, other.point(), shorter, other.environment(), other.systems()));
     assertThat(section("100B").value("ATA", Kind.MEASURED, 4).orElseThrow().median())
         .isEqualTo(1_000);
   }

@@ -78,7 +78,13 @@ class ResultStoreTest {
     store.write(SampleResults.of(POINT, Kind.MEASURED));
     String whole = Files.readString(file());
     for (String broken :
-        List.of("null", "{}", "[]", whole.replaceAll("\"rounds\" : \\[", "\"other\" : ["))) {
+        List.of(
+            "null",
+            "{}",
+            "[]",
+            whole.replace("entries/s", "other"),
+            whole.replace("notes", "other"),
+            whole.replaceAll("\"rounds\" : \\[", "\"other\" : ["))) {
       Files.writeString(file(), broken);
       assertDamaged();
     }
@@ -110,13 +116,15 @@ class ResultStoreTest {
   }
 
   @Test
-  void aFileFromBeforePacketLossIsFound() throws Exception {
-    PointResult result = SampleResults.of(POINT, Kind.MEASURED);
-    store.write(result);
-    String old = Files.readString(file()).replaceAll(",\\s*\"tcp\" : \\{[^}]*}", "");
-    Files.writeString(file(), old);
+  void aFileInTheOldFormatIsRefused() throws Exception {
+    Files.createDirectories(file().getParent());
+    Files.writeString(
+        file(),
+        """
+        {"kind": "measured", "point": {"system": "PICSOU"}, "rounds": [{"entriesPerSecond": 5}]}
+        """);
 
-    assertThat(old).contains("rttMillis").doesNotContain("lossPercent");
-    assertThat(store.find(Kind.MEASURED, POINT, SampleResults.TIMING)).contains(result);
+    assertDamaged();
+    assertThat(store.all().damaged().get(0).reason()).contains("the format of release 1.9.0");
   }
 }

@@ -1,14 +1,14 @@
 package io.picsou.lab.bench.grid;
 
 import io.picsou.lab.bench.compare.CompareOptions.Timing;
-import io.picsou.lab.bench.compare.CompareResult;
-import io.picsou.lab.bench.compare.RoundResult;
 import io.picsou.lab.bench.grid.PointResult.Kind;
 import io.picsou.lab.bench.rounds.Environment;
-import io.picsou.lab.bench.rounds.Spread;
-import java.util.Collections;
+import io.picsou.lab.bench.rounds.Metrics;
+import io.picsou.lab.bench.rounds.Round;
+import io.picsou.lab.bench.rounds.SystemResult;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** Fake results, so that tests of reports need not run a benchmark. */
 public final class SampleResults {
@@ -22,8 +22,6 @@ public final class SampleResults {
 
   private static final Map<String, Double> SPEED =
       Map.of("PICSOU", 0.9, "OST", 1.3, "ATA", 0.3, "LL", 0.35, "OTU", 0.32, "KAFKA", 0.05);
-
-  private static final RoundResult.Wire WIRE = new RoundResult.Wire(1, 1, 1, 1, 0, 0);
 
   private SampleResults() {}
 
@@ -42,49 +40,21 @@ public final class SampleResults {
 
   /** A result with this throughput. */
   public static PointResult of(Point point, Kind kind, double rate) {
-    Spread entries = new Spread(rate, rate * 0.8, rate * 1.25);
-    double megabyte = point.bytes() / 1e6;
-    Spread megabytes = new Spread(rate * megabyte, rate * 0.8 * megabyte, rate * 1.25 * megabyte);
-    CompareResult.Summary summary =
-        new CompareResult.Summary(
-            entries,
-            megabytes,
-            rate * 1.02,
-            null,
-            null,
-            null,
-            null,
-            null,
-            WIRE,
-            1,
-            null,
-            1,
-            List.of());
     boolean measured = kind == Kind.MEASURED;
-    List<RoundResult> rounds =
-        measured ? Collections.nCopies(TIMING.rounds(), round(rate, megabyte)) : List.of();
-    return new PointResult(
-        kind, point, TIMING, measured ? MACHINE : null, null, null, rounds, summary);
+    List<Round> rounds =
+        (measured ? Stream.of(0.8, 1.0, 1.25) : Stream.of(1.0))
+            .map(factor -> round(point, factor * rate))
+            .toList();
+    SystemResult system = new SystemResult(point.system(), List.of(), rounds);
+    return new PointResult(kind, point, TIMING, measured ? MACHINE : null, List.of(system));
   }
 
-  private static RoundResult round(double rate, double megabyte) {
-    return new RoundResult(
-        1,
-        rate,
-        rate * megabyte,
-        rate,
-        1,
-        2,
-        List.of(rate),
-        List.of(),
-        null,
-        null,
-        WIRE,
-        Map.of("all", 1.0),
-        null,
-        Map.of("all", 1.0),
-        null,
-        null,
-        new RoundResult.Verdict(1, 0, List.of()));
+  private static Round round(Point point, double rate) {
+    return new Metrics()
+        .put(Round.RATE, rate)
+        .put(Metrics.MEGABYTES, rate * point.bytes() / 1e6)
+        .put(Metrics.QUACKS, rate * 1.02)
+        .put(Metrics.COPIES, 1)
+        .round();
   }
 }

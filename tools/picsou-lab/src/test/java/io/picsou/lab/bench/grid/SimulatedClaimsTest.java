@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.lab.bench.compare.CompareOptions.Timing;
 import io.picsou.lab.bench.grid.PointResult.Kind;
+import io.picsou.lab.bench.rounds.Metrics;
+import io.picsou.lab.bench.rounds.Round;
 import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
@@ -26,7 +28,7 @@ class SimulatedClaimsTest {
   private Map<String, PointResult> at(String graph, int x, List<String> systems) throws Exception {
     Map<String, SortedMap<Integer, Point>> lines = Grid.named(graph, Grid.full()).lines();
     List<Point> points = systems.stream().map(system -> lines.get(system).get(x)).toList();
-    return runner.run(points, TIMING, done -> {}).stream()
+    return runner.run(points, TIMING, /* directory= */ null).stream()
         .collect(Collectors.toMap(result -> result.point().system(), result -> result));
   }
 
@@ -34,8 +36,8 @@ class SimulatedClaimsTest {
     PointResult result = results.get(system);
     assertThat(result.kind()).isEqualTo(Kind.SIMULATED);
     result.check();
-    assertThat(result.failure()).isNull();
-    return result.summary().entriesPerSecond().median();
+    assertThat(result.failure()).isEmpty();
+    return result.spread(Round.RATE).orElseThrow().median();
   }
 
   private static double ratio(Map<String, PointResult> results, String system, String other) {
@@ -43,7 +45,7 @@ class SimulatedClaimsTest {
   }
 
   private static double megabytes(Map<String, PointResult> results, String system) {
-    return results.get(system).summary().megabytesPerSecond().median();
+    return results.get(system).spread(Metrics.MEGABYTES).orElseThrow().median();
   }
 
   @Test

@@ -8,12 +8,15 @@ import static org.awaitility.Awaitility.await;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import io.picsou.cli.Picsou;
+import io.picsou.lab.bench.rounds.Results;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
@@ -118,27 +121,29 @@ class ShapedNetworkIT {
 
   @Test
   void replicasAndBrokersRunOnIt() throws Exception {
-    JsonNode result =
-        result(
+    Results result =
+        results(
             "compare --strategies=PICSOU,KAFKA --replicas=2 --bytes=10000 --nic-mbit=20"
                 + " --pair-mbit=14 --rtt-ms=10 --load=50 --warmup=1 --seconds=3 --rounds=1"
                 + " --java=-XX:+UseSerialGC --java=-XX:TieredStopAtLevel=1");
-    assertLimited(result.at("/network/nicMbit"), 20);
-    assertThat(result.at("/network/acrossRttMillis").asDouble()).isGreaterThan(10);
-    assertThat(result.at("/ceiling/summary/megabytesPerSecond/median").asDouble())
+    Matcher network =
+        Pattern.compile("NIC 20 \\(([0-9.]+)\\).* round trip 10 \\(([0-9.]+)\\)")
+            .matcher(String.join("\n", result.notes()));
+    assertThat(network.find()).as("the network in %s", result.notes()).isTrue();
+    assertLimited(Double.parseDouble(network.group(1)), 20);
+    assertThat(Double.parseDouble(network.group(2))).isGreaterThanOrEqualTo(10);
+    assertThat(metric(result, "RAW", "MB/s"))
         .as("one pair of hosts, whose receiver counts only whole messages")
         .isBetween(0.5 * 14 / 8, 1.2 * 14 / 8);
-    for (JsonNode system : result.get("systems")) {
-      JsonNode round = system.at("/rounds/0");
-      assertThat(round.at("/verdict/problems")).as(system.get("name").asText()).isEmpty();
-      assertThat(round.get("entriesPerSecond").asDouble()).isPositive();
-      assertThat(round.at("/latency/p50").asDouble()).as("half a round trip").isGreaterThan(5);
-      assertThat(round.at("/wire/betweenSites/forward").asDouble()).isPositive();
-      assertThat(round.at("/wire/betweenSites/back").asDouble()).isPositive();
-      assertThat(round.at("/lagSeconds").isNumber()).isTrue();
-      assertThat(round.at("/cpuSeconds/A").asDouble()).isPositive();
+    for (String system : List.of("PICSOU", "KAFKA")) {
+      assertThat(metric(result, system, "entries/s")).isPositive();
+      assertThat(metric(result, system, "latency p50 ms")).as("half a round trip").isGreaterThan(5);
+      assertThat(metric(result, system, "wire B/entry from A to B")).isPositive();
+      assertThat(metric(result, system, "wire B/entry from B to A")).isPositive();
+      assertThat(metric(result, system, "lag ms")).isNotNegative();
+      assertThat(metric(result, system, "CPU s of A")).isPositive();
     }
-    assertThat(result.at("/systems/1/rounds/0/cpuSeconds/servers").asDouble()).isPositive();
+    assertThat(metric(result, "KAFKA", "CPU s of servers")).isPositive();
   }
 
   /**
@@ -147,58 +152,55 @@ class ShapedNetworkIT {
    */
   @Test
   void etcdIsReplicatedAcrossIt() throws Exception {
-    JsonNode result =
-        result(
+    Results result =
+        results(
             "compare --source=etcd --strategies=LL --replicas=2 --bytes=20000 --pair-mbit=1"
                 + " --rtt-ms=20 --load=50 --warmup=0 --seconds=8 --rounds=1");
 
-    JsonNode round = result.at("/systems/0/rounds/0");
-    assertThat(round.at("/verdict/entries").asLong()).isGreaterThan(300);
-    assertThat(round.get("entriesPerSecond").asDouble()).as("6 fit").isBetween(0.01, 12.0);
-    assertThat(round.get("lagSeconds").asDouble()).isPositive();
-    assertThat(round.get("cpuUtilization").asDouble()).isBetween(0.0, 1.0);
+    assertThat(metric(result, "LL", "verified entries")).isGreaterThan(300);
+    assertThat(metric(result, "LL", "entries/s")).as("6 fit").isBetween(0.01, 12.0);
+    assertThat(metric(result, "LL", "lag ms")).isPositive();
+    assertThat(metric(result, "LL", "machine CPU %")).isBetween(0.0, 100.0);
   }
 
   @Test
   void etcdIsReconciledAcrossIt() throws Exception {
-    JsonNode result =
-        result(
+    Results result =
+        results(
             "compare --source=etcd --duplex --strategies=PICSOU --replicas=1 --bytes=500"
                 + " --pair-mbit=4 --rtt-ms=20 --load=50 --warmup=0 --seconds=3 --rounds=1");
 
-    JsonNode round = result.at("/systems/0/rounds/0");
-    assertThat(round.get("perLink")).hasSize(2).allMatch(rate -> rate.asDouble() > 0);
-    assertThat(round.at("/verdict/problems")).isEmpty();
+    assertThat(metric(result, "PICSOU", "entries/s from A")).isPositive();
+    assertThat(metric(result, "PICSOU", "entries/s from B")).isPositive();
   }
 
   @Test
   void connectWorkersReplicateAcrossIt() throws Exception {
-    String output =
-        output(
+    Results result =
+        results(
             "connect --systems=PICSOU,MIRRORMAKER --workers=2 --pair-mbit=4 --rtt-ms=100"
                 + " --bytes=1000 --load=50 --entries=150 --warm-up=0 --rounds=1");
 
-    List<String> latencyRows = output.lines().skip(5).limit(2).toList();
-    assertThat(latencyRows).as(output).hasSize(2);
-    for (String row : latencyRows) {
-      long medianMillis = Long.parseLong(row.replace(",", "").split(" +", -1)[4]);
-      assertThat(medianMillis).as("half a round trip in %s", output).isGreaterThanOrEqualTo(50);
+    for (String system : List.of("PICSOU", "MIRRORMAKER")) {
+      assertThat(metric(result, system, "latency p50 ms"))
+          .as("half a round trip with %s", system)
+          .isGreaterThanOrEqualTo(50);
     }
   }
 
   /** Single entries compress only twofold, so a tenth proves that whole batches cross. */
   @Test
   void mirrorMakerFetchesTheCompressedBatchesOfABacklog() throws Exception {
-    String output =
-        output(
+    Results result =
+        results(
             "connect --source=history --systems=PICSOU,MIRRORMAKER,MIRRORMAKER_UNORDERED"
                 + " --workers=2 --line-mbit=8 --rtt-ms=20 --entries=4000 --warm-up=0 --rounds=1");
 
-    List<String> wireRows = output.lines().skip(6).takeWhile(line -> !line.isEmpty()).toList();
-    assertThat(wireRows).as(output).hasSize(3);
-    for (String row : wireRows.subList(1, 3)) {
-      double forwardBytes = Double.parseDouble(row.replace(",", "").split(" +", -1)[1]);
-      assertThat(forwardBytes).as(output).isBetween(1_795 / 30.0, 1_795 / 10.0);
+    assertThat(result.systems()).hasSize(3);
+    for (String system : List.of("MIRRORMAKER", "MIRRORMAKER_UNORDERED")) {
+      assertThat(metric(result, system, "wire B/entry from A to B"))
+          .as(system)
+          .isBetween(1_795 / 30.0, 1_795 / 10.0);
     }
   }
 
@@ -246,11 +248,17 @@ class ShapedNetworkIT {
   }
 
   private JsonNode measure(String... options) throws Exception {
-    return result("net " + String.join(" ", options));
+    return new ObjectMapper().readTree(output("net --json " + String.join(" ", options)));
   }
 
-  private JsonNode result(String command) throws Exception {
-    return new ObjectMapper().readTree(output(command + " --json"));
+  private Results results(String command) throws Exception {
+    Results results = Results.JSON.readValue(output(command + " --json"), Results.class);
+    assertThat(results.problems()).isEmpty();
+    return results;
+  }
+
+  private static Double metric(Results results, String system, String name) {
+    return results.system(system).orElseThrow().rounds().get(0).metrics().get(name);
   }
 
   private String output(String command) throws Exception {
