@@ -57,8 +57,8 @@ public final class DemoComparison {
   private static final int BYTES = 10_000;
   private static final int ENTRIES_PER_SECOND = 100;
 
-  /** Counts need no warm-up, and 500 entries give them two digits. */
-  private static final Timing TIMING = new Timing(0, 5, 1);
+  /** Counts need no warm-up. In a shorter run, the resends of a new JVM would show in them. */
+  private static final Timing TIMING = new Timing(0, 10, 1);
 
   private static final String METHOD =
       String.format(

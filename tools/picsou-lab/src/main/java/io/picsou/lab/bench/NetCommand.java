@@ -1,11 +1,10 @@
 package io.picsou.lab.bench;
 
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.picsou.lab.bench.net.NetworkMeasurement;
 import io.picsou.lab.bench.net.NetworkMeter;
 import io.picsou.lab.bench.net.NetworkShape;
 import io.picsou.lab.bench.net.ShapedNetwork;
+import io.picsou.lab.bench.rounds.Results;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.util.List;
@@ -63,8 +62,7 @@ final class NetCommand implements Callable<Integer> {
     }
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      JsonMapper mapper = JsonMapper.builder().enable(SerializationFeature.INDENT_OUTPUT).build();
-      out.println(mapper.writeValueAsString(new Report(shape, measured)));
+      out.println(Results.JSON.writeValueAsString(new Report(shape, measured)));
     } else {
       NetText.print(shape, measured, out);
     }

@@ -1,13 +1,12 @@
 package io.picsou.lab.bench;
 
-import com.fasterxml.jackson.databind.SerializationFeature;
-import com.fasterxml.jackson.databind.json.JsonMapper;
 import io.picsou.lab.bench.grid.Grid;
 import io.picsou.lab.bench.grid.Report;
 import io.picsou.lab.bench.grid.ReportBuilder;
 import io.picsou.lab.bench.grid.ReportFiles;
 import io.picsou.lab.bench.grid.ReportText;
 import io.picsou.lab.bench.grid.ResultStore;
+import io.picsou.lab.bench.rounds.Results;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Path;
@@ -46,11 +45,7 @@ final class ReportCommand implements Callable<Integer> {
     Path page = ReportFiles.write(report, directory);
     PrintWriter out = spec.commandLine().getOut();
     if (json) {
-      out.println(
-          JsonMapper.builder()
-              .enable(SerializationFeature.INDENT_OUTPUT)
-              .build()
-              .writeValueAsString(report));
+      out.println(Results.JSON.writeValueAsString(report));
     } else {
       ReportText.print(report, out);
       out.printf("%n%s%n", page.toAbsolutePath());

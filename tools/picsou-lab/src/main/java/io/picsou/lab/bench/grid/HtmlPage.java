@@ -4,7 +4,6 @@ import io.picsou.lab.bench.grid.Report.Claim;
 import io.picsou.lab.bench.grid.Report.Section;
 import io.picsou.lab.bench.grid.Report.Series;
 import io.picsou.lab.bench.grid.Report.Value;
-import io.picsou.lab.bench.rounds.Environment;
 import io.picsou.lab.demo.HtmlDocument;
 import java.io.IOException;
 import java.util.Base64;
@@ -45,30 +44,9 @@ final class HtmlPage {
     line("<h2 id=\"machine\">Machine</h2>");
     if (report.machines().isEmpty()) {
       line("<p>Nothing was measured yet.</p>");
-    } else {
-      line(
-          "<div class=\"scroll\"><table class=\"plain\"><thead><tr>%s</tr></thead><tbody>",
-          HtmlDocument.cells(
-              "th", List.of("Since", "Processor", "Cores", "Memory", "System", "Java", "Build")));
-      report.machines().forEach(this::machine);
-      line("</tbody></table></div>");
     }
+    report.machines().forEach(here -> line("<p>%s</p>", HtmlDocument.escape(here.text())));
     line("</header>");
-  }
-
-  private void machine(Environment here) {
-    line(
-        "<tr>%s</tr>",
-        HtmlDocument.cells(
-            "td",
-            List.of(
-                here.time().replaceAll("T(\\d\\d:\\d\\d).*", " $1 UTC"),
-                here.cpu(),
-                String.valueOf(here.cores()),
-                Figures.format("%.1f GB", here.memoryMegabytes() / 1e3),
-                here.system(),
-                here.jvm(),
-                here.picsou() + ", commit " + here.commit())));
   }
 
   private void contents() {

@@ -1,5 +1,6 @@
 package io.picsou.lab.bench.grid;
 
+import io.picsou.cli.status.Table;
 import io.picsou.lab.bench.grid.Report.Claim;
 import io.picsou.lab.bench.grid.Report.Section;
 import io.picsou.lab.bench.grid.Report.Series;
@@ -19,7 +20,7 @@ public final class ReportText {
     for (Section section : report.graphs()) {
       out.println(section.name() + ", " + section.y().label());
       if (!section.series().isEmpty()) {
-        table(rows(section), out);
+        Table.print(rows(section), 1, out);
       }
       section
           .gapsByReason()
@@ -27,7 +28,8 @@ public final class ReportText {
       out.println();
     }
     out.println("Claims");
-    table(claims(report.claims()), out);
+    List<List<String>> claims = claims(report.claims());
+    Table.print(claims, claims.get(0).size(), out);
     if (!report.damaged().isEmpty()) {
       out.println();
     }
@@ -66,24 +68,5 @@ public final class ReportText {
     rows.add(List.of("claim", "published", "simulated", "measured"));
     claims.forEach(c -> rows.add(List.of(c.claim(), c.published(), c.simulated(), c.measured())));
     return rows;
-  }
-
-  /** Prints a table whose columns fit their widest cell. Numbers are right-aligned. */
-  private static void table(List<List<String>> rows, PrintWriter out) {
-    int columns = rows.get(0).size();
-    for (List<String> row : rows) {
-      StringBuilder line = new StringBuilder();
-      for (int i = 0; i < columns; i++) {
-        line.append("  ").append(padded(rows, i, row.get(i)));
-      }
-      out.println(line.toString().stripTrailing());
-    }
-  }
-
-  private static String padded(List<List<String>> rows, int column, String cell) {
-    int width = rows.stream().mapToInt(row -> row.get(column).length()).max().orElse(0);
-    String blanks = " ".repeat(width - cell.length());
-    boolean numeric = column > 0 && !rows.get(0).get(0).equals("claim");
-    return numeric ? blanks + cell : cell + blanks;
   }
 }

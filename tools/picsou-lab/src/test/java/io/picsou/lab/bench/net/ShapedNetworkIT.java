@@ -63,7 +63,7 @@ class ShapedNetworkIT {
     JsonNode measured = measure("--hosts=2", "--pair-mbit=10").get("measured");
     assertLimited(measured.get("pairMbit"), 10);
     assertLimited(measured.at("/sharedNicMbit/total").asDouble(), 2 * 10);
-    assertThat(measured.get("nicMbit").isNull()).isTrue();
+    assertThat(measured.has("nicMbit")).isFalse();
   }
 
   @Test
