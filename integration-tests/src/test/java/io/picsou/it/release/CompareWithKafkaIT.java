@@ -20,6 +20,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.acl.AccessControlEntry;
 import org.apache.kafka.common.acl.AclBinding;
@@ -31,6 +32,7 @@ import org.apache.kafka.common.resource.ResourceType;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -77,6 +79,17 @@ class CompareWithKafkaIT {
   }
 
   @Test
+  @Timeout(value = 20, unit = TimeUnit.MINUTES)
+  void theDemoLeadsWithKafka() throws IOException {
+    String output = run("demo", 0, "./picsou demo --compare --entries 1000 --page demo.html");
+
+    assertThat(output).containsSubsequence("bytes that cross", "Committed on A", "all to all");
+    assertThat(HOME.resolve("demo.html"))
+        .content()
+        .containsSubsequence("Picsou and plain Kafka", "From A to B", "<td>OTU</td>");
+  }
+
+  @Test
   void aUsersLogCrossesSecuredBrokersAndNoTopicIsLeft() throws Exception {
     String log = "\uFEFFfirst\r\n\r\n" + "é line\r\n".repeat(1000) + "no line feed";
     Files.writeString(HOME.resolve("my log"), log);
@@ -106,7 +119,7 @@ class CompareWithKafkaIT {
         terminal.awaitOutput("round 1 of 1: Picsou with a vote");
         terminal.awaitWhileAlive(() -> kafka.topics().size() > 1);
         terminal.signal("TERM");
-        assertThat(terminal.awaitExit(1)).contains("interrupted; nothing was reported");
+        assertThat(terminal.awaitExit(1)).contains("interrupted");
       }
       await().untilAsserted(() -> assertThat(kafka.topics()).containsExactly("team.orders"));
     }

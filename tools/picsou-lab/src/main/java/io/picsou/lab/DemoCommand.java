@@ -10,6 +10,7 @@ import io.picsou.cli.process.ProgressDisplay;
 import io.picsou.cli.process.TemporaryFiles;
 import io.picsou.lab.bench.DemoComparison;
 import io.picsou.lab.bench.rounds.Results;
+import io.picsou.lab.bench.rounds.Workspace;
 import io.picsou.lab.compare.CompareOptions;
 import io.picsou.lab.compare.CompareReport;
 import io.picsou.lab.compare.KafkaComparison;
@@ -289,12 +290,13 @@ final class DemoCommand implements Callable<Integer> {
     if (!compare) {
       return null;
     }
-    Path files = TemporaryFiles.create(directory, "kafka");
-    interruption.interruptThisThread();
+    KafkaComparison comparison = new KafkaComparison(new CompareOptions());
+    PrintWriter err = spec.commandLine().getErr();
     Results results =
-        new KafkaComparison(new CompareOptions())
-            .run(spec.root().version()[0], files, spec.commandLine().getErr()::println);
-    TemporaryFiles.delete(files);
+        Workspace.run(
+            directory,
+            interruption,
+            files -> comparison.run(spec.root().version()[0], files, err::println));
     CompareReport report = new CompareReport(results);
     content.addSection(report::addTo);
     if (!json) {

@@ -1,9 +1,8 @@
 package io.picsou.lab.compare;
 
-import io.picsou.cli.process.ErrorReport;
 import io.picsou.cli.process.Interruption;
-import io.picsou.cli.process.TemporaryFiles;
 import io.picsou.lab.bench.rounds.Results;
+import io.picsou.lab.bench.rounds.Workspace;
 import io.picsou.lab.demo.HtmlDocument;
 import io.picsou.lab.demo.KafkaLibs;
 import java.io.IOException;
@@ -79,26 +78,12 @@ public final class CompareCommand implements Callable<Integer> {
   private int run(KafkaComparison comparison, Interruption interruption)
       throws IOException, InterruptedException {
     PrintWriter err = spec.commandLine().getErr();
-    Path directory = TemporaryFiles.create(data, "picsou-compare").toAbsolutePath();
-    Results results;
-    try {
-      interruption.interruptThisThread();
-      results = comparison.run(spec.root().version()[0], directory, err::println);
-    } catch (IOException | InterruptedException | RuntimeException e) {
-      Arrays.stream(e.getSuppressed())
-          .filter(LeftoverException.class::isInstance)
-          .forEach(leftover -> err.println(ErrorReport.describe(leftover)));
-      if (!interruption.requested()) {
-        throw e;
-      }
-      err.println(
-          e instanceof LeftoverException
-              ? ErrorReport.describe(e)
-              : "interrupted; nothing was reported");
-      return ExitCode.SOFTWARE;
-    } finally {
-      TemporaryFiles.delete(directory);
-    }
+    String version = spec.root().version()[0];
+    Results results =
+        Workspace.run(
+            data,
+            interruption,
+            directory -> comparison.run(version, directory.toAbsolutePath(), err::println));
     report(results);
     return results.problems().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
   }

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 import org.apache.kafka.clients.CommonClientConfigs;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
@@ -41,6 +42,7 @@ final class KafkaCluster implements AutoCloseable {
 
   private final CompareOptions options;
   private final ClientSettings settings;
+  private final Consumer<String> progress;
 
   /** This is null for the user's brokers. */
   private final LocalKafka local;
@@ -48,10 +50,12 @@ final class KafkaCluster implements AutoCloseable {
   private final Admin admin;
 
   /** Starts brokers in the directory, unless the user has named some. */
-  KafkaCluster(CompareOptions options, ClientSettings settings, Path directory)
+  KafkaCluster(
+      CompareOptions options, ClientSettings settings, Path directory, Consumer<String> progress)
       throws IOException, InterruptedException {
     this.options = options;
     this.settings = settings;
+    this.progress = progress;
     List<Place> places = Collections.nCopies(options.replicationFactor, Place.loopback());
     this.local =
         settings.bootstrap() == null
@@ -122,7 +126,9 @@ final class KafkaCluster implements AutoCloseable {
     try {
       getUninterruptibly(deleted);
     } catch (ExecutionException e) {
-      throw new LeftoverException(topic, e.getCause());
+      // Ctrl-C or an earlier error would hide the exception.
+      progress.accept("Topic " + topic + " is left behind, so delete it yourself.");
+      throw new IOException("Cannot delete topic " + topic, e.getCause());
     }
   }
 

@@ -50,7 +50,8 @@ public final class KafkaComparison {
     SourceLog log = SourceLog.create(directory.resolve("log"), options);
     String secret = client.usesTls() ? PicsouReplicator.createSecret(directory) : null;
     progress.accept(startsBrokers() ? "starting Kafka" : "connecting to Kafka");
-    try (KafkaCluster cluster = new KafkaCluster(options, client, directory.resolve("kafka"))) {
+    try (KafkaCluster cluster =
+        new KafkaCluster(options, client, directory.resolve("kafka"), progress)) {
       Replicator shims = new KafkaReplicator(options, cluster, log);
       LogDriver kafka = new LogDriver(shims, cluster.pids(), options, log, launcher, directory);
       if (cluster.isLocal()) {

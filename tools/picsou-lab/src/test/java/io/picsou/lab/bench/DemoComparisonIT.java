@@ -3,46 +3,32 @@ package io.picsou.lab.bench;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
-import com.fasterxml.jackson.databind.JsonNode;
-import com.fasterxml.jackson.databind.ObjectMapper;
-import io.picsou.cli.Picsou;
+import io.picsou.cli.process.Interruption;
 import io.picsou.lab.bench.compare.SenderLoss;
 import io.picsou.lab.bench.rounds.Metrics;
 import io.picsou.lab.bench.rounds.Results;
 import io.picsou.lab.bench.rounds.Round;
 import io.picsou.lab.bench.rounds.SystemResult;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** {@code picsou demo --compare}: every system has its line, and none breaks its guarantees. */
+/** The comparison of the paper's protocols with which {@code picsou demo --compare} ends. */
 @Tag("slow")
 @Tag("alone")
 class DemoComparisonIT {
   @TempDir private Path directory;
 
   @Test
-  void everySystemIsComparedWhenAskedFor() throws Exception {
-    StringWriter out = new StringWriter();
-    StringWriter err = new StringWriter();
-    int exitCode =
-        Picsou.commandLine()
-            .setOut(new PrintWriter(out, true))
-            .setErr(new PrintWriter(err, true))
-            .execute("demo", "--entries=1000", "--compare", "--json", "--keep=" + directory);
-    assertThat(exitCode).as("%s%s", out, err).isZero();
-    JsonNode report = new ObjectMapper().readTree(out.toString());
-    assertComparison(report.get("comparison"));
-    assertThat(Path.of(report.get("page").asText()))
-        .content()
-        .contains("<td>PICSOU</td>", "<td>OTU</td>");
+  void everyProtocolKeepsItsGuarantee() throws Exception {
+    Interruption.guard(interruption -> {
+      assertComparison((Results) DemoComparison.run("test", directory, interruption).details());
+      return 0;
+    });
   }
 
-  private static void assertComparison(JsonNode comparison) throws Exception {
-    Results results = Results.JSON.treeToValue(comparison, Results.class);
+  private static void assertComparison(Results results) {
     assertThat(results.problems()).isEmpty();
     assertThat(results.systems())
         .extracting(
