@@ -2,6 +2,8 @@ package io.picsou.runner;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
 
 /**
  * The settings of a {@link Pipeline}.
@@ -25,5 +27,19 @@ public record PipelineOptions(
   public static PipelineOptions of(Path offsets) {
     return new PipelineOptions(
         offsets, Duration.ofMillis(50), 48L << 20, 1 << 18, Duration.ofSeconds(20));
+  }
+
+  /**
+   * Returns {@link #topicBytes}, or less if the connectors' topics would together take more than a
+   * quarter of the heap. The links need the rest for their windows and their retention.
+   */
+  public long topicBytesFor(List<ConnectorFile> connectors, long heapBytes) {
+    long topics =
+        connectors.stream()
+            .map(connector -> connector.settings().get("topic"))
+            .filter(Objects::nonNull)
+            .distinct()
+            .count();
+    return Math.min(topicBytes, heapBytes / 4 / Math.max(1, topics));
   }
 }

@@ -1,5 +1,7 @@
 package io.picsou.runner;
 
+import java.util.stream.IntStream;
+import java.util.Map;
 import static io.picsou.runner.FakeConnectors.probe;
 import static io.picsou.runner.FakeConnectors.sink;
 import static io.picsou.runner.FakeConnectors.source;
@@ -37,6 +39,19 @@ class PipelineTest {
     if (pipeline != null) {
       pipeline.close();
     }
+  }
+
+  @Test
+  void manyTopicsShareAQuarterOfTheHeap() {
+    PipelineOptions defaults = PipelineOptions.of(directory);
+    List<ConnectorFile> sources =
+        IntStream.range(0, 32)
+            .mapToObj(i -> new ConnectorFile("source", Map.of("topic", "log-" + i)))
+            .toList();
+
+    assertThat(defaults.topicBytesFor(sources, 1 << 30)).isEqualTo(8 << 20);
+    assertThat(defaults.topicBytesFor(sources.subList(0, 4), 1 << 30))
+        .isEqualTo(defaults.topicBytes());
   }
 
   private void start(ConnectorFile... files) {

@@ -85,7 +85,8 @@ final class RunCommand implements Callable<Integer> {
   }
 
   private int run(Interruption interruption) throws InterruptedException {
-    Pipeline pipeline = Pipeline.start(read(), options(), this::report);
+    List<ConnectorFile> connectors = read();
+    Pipeline pipeline = Pipeline.start(connectors, options(connectors), this::report);
     long crossedBytes;
     try (pipeline) {
       waitFor(pipeline, interruption);
@@ -137,12 +138,12 @@ final class RunCommand implements Callable<Integer> {
     err.flush();
   }
 
-  private PipelineOptions options() {
+  private PipelineOptions options(List<ConnectorFile> connectors) {
     PipelineOptions defaults = PipelineOptions.of(offsets);
     return new PipelineOptions(
         offsets,
         Duration.ofMillis(commitMillis),
-        defaults.topicBytes(),
+        defaults.topicBytesFor(connectors, Runtime.getRuntime().maxMemory()),
         defaults.topicRecords(),
         defaults.stopTimeout());
   }
