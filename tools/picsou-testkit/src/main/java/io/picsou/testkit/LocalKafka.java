@@ -51,6 +51,9 @@ public final class LocalKafka implements AutoCloseable {
           "no Kafka broker in %s: set KAFKA_HOME for a release archive, or the system property %s"
               .formatted(options.libs(), LocalKafkaOptions.LIBS));
     }
+    if (options.directory().toAbsolutePath().toString().contains(",")) {
+      throw new IOException("Kafka cannot use a directory with a comma: " + options.directory());
+    }
     LocalKafka cluster = new LocalKafka(options);
     try {
       cluster.brokers.configure(cluster.settings());
@@ -72,6 +75,13 @@ public final class LocalKafka implements AutoCloseable {
   /** Returns the process IDs of the running brokers, for measuring their memory and CPU use. */
   public List<Long> pids() {
     return brokers.pids();
+  }
+
+  /** Fails with the end of its log if a broker has exited. */
+  public void requireAlive() throws IOException {
+    for (int i = 0; i < brokers.size(); i++) {
+      brokers.process(i).requireAlive();
+    }
   }
 
   /** Kills all brokers with SIGKILL. */

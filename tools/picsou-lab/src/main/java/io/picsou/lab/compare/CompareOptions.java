@@ -12,6 +12,8 @@ public final class CompareOptions {
   /** Bounds the duration and the disk space of a comparison, however long the user's log is. */
   static final long DEFAULT_LOG_BYTES = 200_000_000;
 
+  static final long DEFAULT_MAX_LINES = 2_000_000;
+
   private static final int DEFAULT_LINE_BYTES = 200;
   private static final int MAX_LOAD = 100_000;
 
@@ -52,7 +54,7 @@ public final class CompareOptions {
       names = "--replication-factor",
       paramLabel = "1|3",
       description =
-          "With 3, both systems acknowledge an entry only when two of three hosts have it."
+          "With 3, both systems have three receivers and survive the loss of a receiving host, and Kafka stores each entry on three brokers."
               + " Default: ${DEFAULT-VALUE}")
   int replicationFactor = 1;
 
@@ -65,7 +67,7 @@ public final class CompareOptions {
   @Option(
       names = "--lines",
       paramLabel = "N",
-      description = "Number of lines in the backlog. Default: those in the first 200 MB")
+      description = "Number of lines in the backlog. Default: those in the first 200 MB, but at most 2,000,000")
   Long lines;
 
   @Option(
@@ -78,7 +80,7 @@ public final class CompareOptions {
       names = "--load",
       paramLabel = "N",
       description =
-          "Lines per second while the delay and the pause are measured. Default: ${DEFAULT-VALUE}")
+          "Lines per second while the delay and the pause are measured, but at most 5 MB/s. Default: ${DEFAULT-VALUE}")
   int load = 100;
 
   @Option(
@@ -113,12 +115,12 @@ public final class CompareOptions {
     return bytes == null ? DEFAULT_LINE_BYTES : bytes;
   }
 
-  /** One of two receivers acknowledges for the link, as does one broker, or else two of three. */
+  /** A link acknowledges an entry when one of two receivers has it, or two of three. */
   int receivers() {
     return Math.max(2, replicationFactor);
   }
 
-  /** Returns the number of hosts that have an entry when it is acknowledged. */
+  /** Returns the number of hosts that must at least have an entry before it is acknowledged. */
   int quorum() {
     return replicationFactor / 2 + 1;
   }

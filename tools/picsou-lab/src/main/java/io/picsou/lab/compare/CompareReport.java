@@ -46,10 +46,14 @@ public record CompareReport(Results results) {
     if (kafka.isEmpty() || plain.isEmpty() || vote.isEmpty()) {
       return Optional.empty();
     }
+    boolean remote =
+        results.parameters() instanceof KafkaComparison.Parameters given && !given.ownBrokers();
     return Optional.of(
-        "Picsou has %s times the rate of plain Kafka, and %s times with a vote."
+        "%s has %s times the rate of %s, and %s times with a vote."
             .formatted(
+                remote ? "On this machine alone, Picsou" : "Picsou",
                 Rounding.twoDigits(plain.get().median() / kafka.get().median()),
+                remote ? "plain Kafka through your brokers" : "plain Kafka",
                 Rounding.twoDigits(vote.get().median() / kafka.get().median())));
   }
 

@@ -1,5 +1,6 @@
 package io.picsou.lab.compare;
 
+import org.apache.kafka.common.errors.TopicExistsException;
 import static com.google.common.util.concurrent.Uninterruptibles.getUninterruptibly;
 
 import io.picsou.cli.process.OauthUrls;
@@ -92,6 +93,12 @@ final class KafkaCluster implements AutoCloseable {
     return isLocal() ? local.pids() : List.of();
   }
 
+  void requireAlive() throws IOException {
+    if (isLocal()) {
+      local.requireAlive();
+    }
+  }
+
   /** An interruption waits for the response, because the topic would otherwise be left behind. */
   Topic create(int partitions, int messageBytes) throws IOException {
     String name = options.topicPrefix + "-" + UUID.randomUUID();
@@ -107,6 +114,10 @@ final class KafkaCluster implements AutoCloseable {
       getUninterruptibly(admin.createTopics(List.of(topic)).all());
       return new Topic(this, name);
     } catch (ExecutionException e) {
+      requireAlive();
+      if (e.getCause() instanceof TimeoutException || e.getCause() instanceof TopicExistsException) {
+        progress.accept("If the brokers have created topic " + name + ", delete it yourself.");
+      }
       String advice =
           e.getCause() instanceof TimeoutException
               ? "Check the address, and that security.protocol=%s matches the listener"

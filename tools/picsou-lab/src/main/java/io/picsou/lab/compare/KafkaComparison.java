@@ -1,5 +1,6 @@
 package io.picsou.lab.compare;
 
+import java.nio.file.Files;
 import io.picsou.lab.bench.rounds.Environment;
 import io.picsou.lab.bench.rounds.Results;
 import io.picsou.lab.bench.rounds.Round;
@@ -20,8 +21,10 @@ public final class KafkaComparison {
    *
    * @param log the name of the user's file, or null for generated lines
    * @param load the lines per second of the steady load
+   * @param fileSystem the type of the one with the copies, which decides what fsync costs
+   * @param ownBrokers whether the comparison has started the brokers
    */
-  record Parameters(String log, long lines, long bytes, int load, int rounds) {}
+  record Parameters(String log, long lines, long bytes, int load, int rounds, String fileSystem, boolean ownBrokers) {}
 
   private final CompareOptions options;
   private final ClientSettings client;
@@ -67,13 +70,13 @@ public final class KafkaComparison {
       List<SystemResult> systems = new Rounds(0, options.rounds, progress).run(drivers);
       String name = options.log == null ? null : options.log.getFileName().toString();
       Parameters parameters =
-          new Parameters(name, log.lines(), log.bytes(), options.load, options.rounds);
+          new Parameters(name, log.lines(), log.bytes(), log.load(options), options.rounds, Files.getFileStore(directory).type(), startsBrokers());
       return new Results(
-          parameters, Environment.here(version), systems, notes(parameters, systems));
+          parameters, Environment.here(version), systems, notes(parameters, log.isShort()));
     }
   }
 
-  private List<String> notes(Parameters parameters, List<SystemResult> systems) {
+  private List<String> notes(Parameters parameters, boolean isShort) {
     List<String> notes = new ArrayList<>();
     notes.add(
         String.format(
@@ -88,15 +91,22 @@ public final class KafkaComparison {
             parameters.load()));
     notes.add(CompareReport.SHIM_NOTE);
     notes.add(
-        "Kafka's bytes are those of a plain producer, without the header that the shim adds to each"
-            + " line. Kafka has no vote, so only the first column does the same work.");
+        "Kafka's rate and CPU time include the shim, which adds a header of 24 bytes to each line and"
+            + " restores the order. Its bytes are those of a plain producer with full batches. Kafka"
+            + " has no vote, so only the first column does the same work.");
+    notes.add(
+        "Both delays include up to 20 ms in which a sender's reader notices the line. The files are on "
+            + parameters.fileSystem() + ".");
+    if (options.replicationFactor > 1) {
+      notes.add("Kafka waits for all three in-sync brokers, and Picsou for two of its receivers.");
+    }
     if (!startsBrokers()) {
       notes.add(
           "Kafka's CPU time leaves out your brokers. Its entries travel to them and back, whereas"
               + " Picsou's stay on this machine.");
     }
-    if (systems.stream().anyMatch(system -> system.spread(Round.RATE).isEmpty())) {
-      notes.add("The backlog is too short to measure a rate. Use a log of at least 100 MB.");
+    if (isShort) {
+      notes.add("The backlog is too short to measure a rate or bytes. Use a log of at least 20 MB.");
     }
     return notes;
   }

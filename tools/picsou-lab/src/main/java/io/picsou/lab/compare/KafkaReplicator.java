@@ -42,6 +42,8 @@ final class KafkaReplicator implements Replicator {
     this.options = options;
     this.cluster = cluster;
     this.messageBytes = Math.max(DEFAULT_MESSAGE_BYTES, log.longestLine() + HEADER_BYTES);
+    // A missing permission must show before the user's lines are in a topic.
+    cluster.create(1, messageBytes).close();
     this.plainBytes = (double) sendPlain(log) / log.lines();
   }
 
@@ -117,6 +119,11 @@ final class KafkaReplicator implements Replicator {
   }
 
   @Override
+  public void requireServersAlive() throws IOException {
+    cluster.requireAlive();
+  }
+
+  @Override
   public void undeploy() throws IOException {
     KafkaCluster.Topic created = topic;
     topic = null;
@@ -137,9 +144,9 @@ final class KafkaReplicator implements Replicator {
   /** Sends each line as one record to one partition, and returns the bytes that this took. */
   private long sendPlain(SourceLog log) throws IOException {
     Map<String, Object> client = cluster.client();
-    client.putAll(compression());
+    client.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, options.compression.name());
     client.put(ProducerConfig.BATCH_SIZE_CONFIG, BATCH_BYTES);
-    // Full batches compress best, and the flush below sends the last one.
+    // Full batches and the default level of zstd give Kafka fewer bytes than the shims' settings, and the flush below sends the last one.
     client.put(ProducerConfig.LINGER_MS_CONFIG, 1_000);
     client.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, messageBytes);
     var failure = new AtomicReference<Exception>();

@@ -31,6 +31,11 @@ final class LineInput implements Closeable {
     while (position < limit || fill()) {
       int start = position;
       while (position < limit && buffer[position] != '\n') {
+        if (buffer[position] == 0) {
+          throw new IOException(
+              "Line %s of %s has a zero byte. The comparison needs a text log that is neither compressed nor in UTF-16."
+                  .formatted(count, file));
+        }
         position++;
       }
       line.write(buffer, start, position - start);

@@ -37,9 +37,6 @@ record LogDriver(
   static final String TAIL_DELAY = "99th percentile of delay, ms";
   static final String PAUSE = "pause after a kill, s";
 
-  /** Replicas write blocks of several megabytes, so a shorter time says nothing about the rate. */
-  static final Duration MIN_BACKLOG_TIME = Duration.ofMillis(200);
-
   /** After the backlog, the replicas still compile code and store their offsets. */
   private static final Duration SETTLING_TIME = Duration.ofSeconds(1);
 
@@ -86,6 +83,7 @@ record LogDriver(
                 () -> {
                   senders.requireAlive();
                   receivers.requireAlive();
+                  system.requireServersAlive();
                 });
         Map<String, Double> metrics = measureBacklog(senders, receivers, copies);
         if (withLoad) {
@@ -107,7 +105,7 @@ record LogDriver(
     Duration time = copies.await(log.bytes());
     long cpu = senders.cpuNanos() + receivers.cpuNanos() + brokerCpuNanos() - cpuBefore;
     Map<String, Double> metrics = new LinkedHashMap<>();
-    if (time.compareTo(MIN_BACKLOG_TIME) >= 0) {
+    if (!log.isShort()) {
       metrics.put(Round.RATE, log.lines() * 1e9 / time.toNanos());
     }
     metrics.put(CPU, cpu / 1e3 / log.lines());
@@ -116,14 +114,16 @@ record LogDriver(
 
   private Map<String, Double> measureLoad(Replicas senders, Replicas receivers, Copies copies)
       throws IOException, InterruptedException {
-    try (SteadyLoad load = new SteadyLoad(log, copies, options.load)) {
+    try (SteadyLoad load = new SteadyLoad(log, copies, log.load(options))) {
       load.run(0, SETTLING_TIME);
       List<Double> delays = load.run(0, LOAD_TIME);
       senders.crashFirst();
       double pauseMillis = Collections.max(load.run(load.linesOfAllSenders(), LOAD_TIME));
       double received = (double) receivers.stop() / (log.lines() + load.count());
       Map<String, Double> metrics = new LinkedHashMap<>();
-      metrics.put(CROSSED, system.crossedBytes(received));
+      if (!log.isShort()) {
+ metrics.put(CROSSED, system.crossedBytes(received));
+}
       metrics.put(DELAY, Quantiles.median().compute(delays));
       metrics.put(TAIL_DELAY, Quantiles.percentiles().index(99).compute(delays));
       metrics.put(PAUSE, pauseMillis / 1e3);

@@ -20,6 +20,9 @@ interface Replicator {
   /** Prepares a round, whose settings and offsets go into the directory. */
   Commands deploy(Path log, List<Path> copies, Path directory) throws IOException;
 
+  /** Fails if a server that the comparison has started for this system has exited. */
+  default void requireServersAlive() throws IOException {}
+
   /** Removes what {@link #deploy} has created elsewhere. The replicas have exited. */
   default void undeploy() throws IOException {}
 

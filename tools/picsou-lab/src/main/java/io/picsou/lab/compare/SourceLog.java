@@ -1,5 +1,6 @@
 package io.picsou.lab.compare;
 
+import java.io.InterruptedIOException;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.BufferedOutputStream;
@@ -19,6 +20,15 @@ import java.nio.file.Path;
 record SourceLog(Path file, long lines, long bytes, int longestLine) {
   /** It leaves room for the headers in the largest batch of a topic, which has 16 MiB. */
   static final int MAX_LINE_BYTES = 15_000_000;
+
+  /**
+   * Replicas write blocks of several megabytes, so a shorter backlog says nothing about the rate.
+   * The steady load would also repeat it within the window of zstd, which distorts the bytes.
+   */
+  private static final long MIN_BYTES = 20_000_000;
+
+  /** It keeps the steady load of large lines far below what the systems can carry. */
+  private static final long MAX_LOAD_BYTES_PER_SECOND = 5_000_000;
 
   private interface Lines {
     /** Returns null after the last line. */
@@ -44,7 +54,10 @@ record SourceLog(Path file, long lines, long bytes, int longestLine) {
     long bytes = 0;
     int longest = 0;
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 20)) {
-      while (maxLines == null ? bytes < CompareOptions.DEFAULT_LOG_BYTES : lines < maxLines) {
+      while (maxLines == null ? bytes < CompareOptions.DEFAULT_LOG_BYTES && lines < CompareOptions.DEFAULT_MAX_LINES : lines < maxLines) {
+        if (Thread.currentThread().isInterrupted()) {
+          throw new InterruptedIOException();
+        }
         byte[] line = source.next();
         if (line == null) {
           break;
@@ -56,6 +69,15 @@ record SourceLog(Path file, long lines, long bytes, int longestLine) {
       }
     }
     return new SourceLog(file, lines, bytes, longest);
+  }
+
+  boolean isShort() {
+    return bytes < MIN_BYTES;
+  }
+
+  /** Returns the lines per second of the steady load. */
+  int load(CompareOptions options) {
+    return (int) Math.max(1, Math.min(options.load, MAX_LOAD_BYTES_PER_SECOND * lines / bytes));
   }
 
   /** Leaves only the backlog, on the disk, so that writing it back disturbs no measurement. */

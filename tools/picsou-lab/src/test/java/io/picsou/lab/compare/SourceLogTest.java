@@ -45,7 +45,7 @@ class SourceLogTest {
       int lines = 1 + random.nextInt(8);
       for (int line = 0; line < lines; line++) {
         int size = List.of(0, 1, 100, 65_535, 70_000).get(random.nextInt(5));
-        text.append(String.valueOf("a\r\0ÿ".charAt(random.nextInt(4))).repeat(size)).append('\n');
+        text.append(String.valueOf("a\r\tÿ".charAt(random.nextInt(4))).repeat(size)).append('\n');
       }
 
       SourceLog log = create(own(text.toString()));
@@ -53,6 +53,15 @@ class SourceLogTest {
       assertThat(log.lines()).isEqualTo(lines);
       assertThat(log.file()).hasBinaryContent(text.toString().getBytes(ISO_8859_1));
     }
+  }
+
+  @Test
+  void theLoadOfLargeLinesIsLimited() {
+    CompareOptions options = new CompareOptions();
+
+    assertThat(new SourceLog(directory, 1000, 200_000, 200).load(options)).isEqualTo(100);
+    assertThat(new SourceLog(directory, 200, 200_000_000, 1_000_000).load(options)).isEqualTo(5);
+    assertThat(new SourceLog(directory, 2, 30_000_000, 15_000_000).load(options)).isEqualTo(1);
   }
 
   @Test
@@ -71,7 +80,8 @@ class SourceLogTest {
   }
 
   @Test
-  void anEmptyLogAndAnEndlessLineAreRefused() {
+  void whatIsNoTextLogIsRefused() {
+    assertThatThrownBy(() -> create(own("\037\213\010\0"))).hasMessageContaining("compressed");
     assertThatThrownBy(() -> create(own(""))).hasMessageEndingWith("own is empty");
     assertThatThrownBy(() -> create(own("a\n" + "b".repeat(SourceLog.MAX_LINE_BYTES))))
         .hasMessageStartingWith("Line 2 of");
