@@ -9,6 +9,7 @@ import io.picsou.core.cluster.Thresholds;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.core.vouch.LogTail;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.endpoint.SenderEndpoint;
 import java.time.Duration;
@@ -228,6 +229,24 @@ class DifferingLogsIT {
     awaitDifference(0, "now have another log than the one that was delivered");
     Loopback.await().until(() -> receiver.counters().entriesReceived() >= LINES);
     assertThat(delivered()).hasSize(2_500);
+  }
+
+  /** A receiver in a worker starts without a fingerprint. */
+  @Test
+  void aRestartedReceiverStopsARestoredLogByItsTail() throws Exception {
+    startReceiver(1);
+    receiver.close();
+    LogTail tail = LogTail.NONE.append(frame(LOG.subList(0, 2_500)));
+    receiver =
+        ReceiverEndpoint.open(link, 0, Loopback.options(), 2_500, LogFingerprint.UNKNOWN, tail);
+
+    for (int replica = 0; replica < 3; replica++) {
+      SenderEndpoint sender = open(replica);
+      send(sender, changed(2_490));
+      Loopback.await().untilAsserted(() -> assertThat(sender.logRefusal()).contains("Entry 2490 "));
+    }
+
+    assertThat(delivered()).isEmpty();
   }
 
   @Test

@@ -8,6 +8,7 @@ import io.picsou.common.connect.RecordSettings;
 import io.picsou.common.connect.ReplicaTasks;
 import io.picsou.common.connect.SettingsGroup;
 import io.picsou.connect.source.records.OffsetFormat;
+import io.picsou.connect.source.records.OffsetTail;
 import io.picsou.core.protocol.Side;
 import io.picsou.transport.endpoint.LinkConfig;
 import java.util.Map;
@@ -20,7 +21,8 @@ import org.apache.kafka.common.config.ConfigDef;
  */
 public final class PicsouSourceConnector extends AbstractSourceConnector {
   static final OffsetFormat OFFSETS =
-      new OffsetFormat(Map.of(OffsetLinkSetting.FIELD, String.class::isInstance));
+      new OffsetFormat(Map.of(OffsetLinkSetting.FIELD, String.class::isInstance))
+          .and(OffsetTail.FIELD, OffsetTail::isValid);
 
   static final ConnectorSettings SETTINGS =
       ConnectorSettings.of(

@@ -8,6 +8,7 @@ import io.picsou.common.metrics.PositionMetrics;
 import io.picsou.common.metrics.WorkerMetrics;
 import io.picsou.connect.source.records.OffsetFormat;
 import io.picsou.connect.source.records.OffsetLink;
+import io.picsou.connect.source.records.OffsetTail;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.core.vouch.LogTail;
@@ -56,7 +57,8 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
   private final long maxOutstanding;
   private final CountDownLatch stopped = new CountDownLatch(1);
   private LongFunction<String> copyFingerprint = last -> LogFingerprint.UNKNOWN.toString();
-  private LongFunction<String> copyTail = last -> LogTail.NONE.toString();
+  private OffsetTail offsetTail;
+  private LongFunction<String> copyTail = last -> offsetTail.get().toString();
   private LinkConfig link;
   private long startedNanos;
   private long delivered;
@@ -83,7 +85,9 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
     link = PicsouSourceConnector.link(config);
     String rsm = link.link().sending().id();
     Map<String, Object> stored = PicsouSourceConnector.OFFSETS.stored(context, rsm, task);
-    delivered = OffsetFormat.sequence(OffsetLink.of(config).resumeFrom(stored));
+    Map<String, Object> offset = OffsetLink.of(config).resumeFrom(stored);
+    delivered = OffsetFormat.sequence(offset);
+    offsetTail = new OffsetTail(offset);
     durable = new DurablePrefix(delivered);
     startedNanos = nanoTime.getAsLong();
     startWriting(config, props, rsm, task);
@@ -201,7 +205,13 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
         logGap(frame.first());
       }
       encoder.identifyLog(current.fingerprint());
-      batch.addAll(encoder.encode(frame, delivered, this::registerInFlight));
+      // Only a log file has a fingerprint, and picsou run reads the tail from the copy itself.
+      boolean storesTail = isInWorker() && current.fingerprint().length() > 0;
+      if (storesTail) {
+        offsetTail.begin(frame);
+      }
+      batch.addAll(
+          encoder.encode(frame, delivered, (last, size) -> registerInFlight(last, storesTail)));
       delivered = frame.last();
       bytes += frame.sizeBytes();
       if (bytes >= maxBytes || batch.size() >= maxRecords) {
@@ -212,9 +222,9 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
   }
 
   /** Registers a record that is handed to the worker, and returns its source offset. */
-  private Map<String, ?> registerInFlight(long last, long bytes) {
+  private Map<String, ?> registerInFlight(long last, boolean storesTail) {
     durable.expect(last);
-    return OffsetFormat.offset(last);
+    return storesTail ? offsetTail.offsetAfter(last) : OffsetFormat.offset(last);
   }
 
   /**

@@ -1,6 +1,7 @@
 package io.picsou.connect.source;
 
 import io.picsou.core.entry.Frame;
+import io.picsou.core.vouch.LogFingerprint;
 import java.time.Duration;
 import java.util.ArrayDeque;
 
@@ -12,6 +13,7 @@ final class FakeReceiver implements Receiver {
   boolean hasMetSender;
   String waitReason;
   Throwable failure;
+  LogFingerprint fingerprint = LogFingerprint.UNKNOWN;
 
   @Override
   public Frame poll(Duration timeout) {
@@ -34,6 +36,11 @@ final class FakeReceiver implements Receiver {
   @Override
   public String waitReason() {
     return waitReason;
+  }
+
+  @Override
+  public LogFingerprint fingerprint() {
+    return fingerprint;
   }
 
   @Override

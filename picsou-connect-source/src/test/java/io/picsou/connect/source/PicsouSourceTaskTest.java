@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.common.connect.TaskHost;
+import io.picsou.connect.source.records.OffsetFormat;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Header;
+import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.core.vouch.LogTail;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -22,6 +26,7 @@ import org.apache.kafka.connect.source.SourceRecord;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class PicsouSourceTaskTest {
   static final Map<String, String> SETTINGS =
@@ -37,6 +42,7 @@ class PicsouSourceTaskTest {
   private final AtomicLong now = new AtomicLong();
   private final FakeReceiver receiver = new FakeReceiver();
   private final List<Long> openedAt = new ArrayList<>();
+  private LogTail openedWith;
 
   @Test
   void entriesBecomeRecords() throws Exception {
@@ -113,6 +119,49 @@ class PicsouSourceTaskTest {
     assertThat(task.poll().get(0).sourceOffset().get("link"))
         .isEqualTo(link.isEmpty() ? null : link);
     assertThat(openedAt).containsExactly(resumed);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void aWorkerKeepsTheTailOfALogFileInEveryOffset(boolean packed) throws Exception {
+    Map<String, Object> offset = offsetsInWorker(Map.of("seq", 0), packed, run(1, 20)).get(0);
+    long first = OffsetFormat.sequence(offset) + 1;
+
+    for (Map<String, Object> later : offsetsInWorker(offset, packed, run(first, first + 20))) {
+      started(new StoredOffsets().with("a", later), Map.of()).poll();
+      assertThat(openedWith).isEqualTo(LogTail.NONE.append(run(1, OffsetFormat.sequence(later))));
+    }
+  }
+
+  @Test
+  void theTailIsIgnoredOnceAnOperatorHasMovedTheOffset() throws Exception {
+    String tail = LogTail.NONE.append(run(1, 20)).toString();
+
+    started(new StoredOffsets().with("a", Map.of("seq", 10, "tail", tail)), Map.of()).poll();
+
+    assertThat(openedWith).isEqualTo(LogTail.NONE);
+  }
+
+  private List<Map<String, Object>> offsetsInWorker(
+      Map<String, Object> stored, boolean packed, Frame frame) throws InterruptedException {
+    LogFingerprint.Builder fingerprint = new LogFingerprint.Builder();
+    fingerprint.add(run(1, 1));
+    FakeReceiver ofFile = new FakeReceiver();
+    ofFile.fingerprint = fingerprint.build();
+    ofFile.arriving.add(frame);
+    Map<String, String> settings = new HashMap<>(SETTINGS);
+    settings.put("records.packed", Boolean.toString(packed));
+    PicsouSourceTask task =
+        new PicsouSourceTask((link, after, copy, tail) -> ofFile, now::get, 100);
+    task.initialize(new StoredOffsets().with("a", stored));
+    task.start(settings);
+    try {
+      return task.nextRecords(Duration.ZERO).stream()
+          .map(record -> Map.<String, Object>copyOf(record.sourceOffset()))
+          .toList();
+    } finally {
+      task.stop();
+    }
   }
 
   @Test
@@ -306,6 +355,7 @@ class PicsouSourceTaskTest {
         new PicsouSourceTask(
             (link, after, copy, tail) -> {
               openedAt.add(after);
+              openedWith = tail;
               return receiver;
             },
             now::get,

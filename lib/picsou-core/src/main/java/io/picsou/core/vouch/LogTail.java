@@ -4,7 +4,6 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
@@ -24,7 +23,7 @@ public record LogTail(long first, List<Integer> checksums) {
 
   /** Ignores the checksums after the first {@link #MAX_ENTRIES}. */
   public LogTail {
-    checksums = checksums.stream().limit(MAX_ENTRIES).toList();
+    checksums = List.copyOf(checksums.subList(0, Math.min(MAX_ENTRIES, checksums.size())));
   }
 
   /** Reads the result of {@link #toString}. */
@@ -36,7 +35,14 @@ public record LogTail(long first, List<Integer> checksums) {
 
   @Override
   public String toString() {
-    return first + checksums.stream().map(each -> " " + each).collect(Collectors.joining());
+    StringBuilder text = new StringBuilder().append(first);
+    checksums.forEach(each -> text.append(' ').append(each.intValue()));
+    return text.toString();
+  }
+
+  /** Returns the entry of the last checksum. */
+  public long last() {
+    return first + checksums.size() - 1;
   }
 
   /** Returns the tail of the copy after it has got further entries. */
@@ -52,7 +58,7 @@ public record LogTail(long first, List<Integer> checksums) {
   /** Returns the first entry of a frame that differs from the copy, or 0 if none is known to. */
   public long firstDifference(Frame entries) {
     long from = Math.max(first, entries.first());
-    long to = Math.min(first + checksums.size() - 1, entries.last());
+    long to = Math.min(last(), entries.last());
     if (first > 0 && from <= to) {
       for (Entry entry : entries.slice(from, to).entries()) {
         if (checksum(entry) != checksums.get((int) (entry.sequence() - first))) {

@@ -8,8 +8,8 @@ import java.util.ArrayDeque;
  * The {@link LogTail} of what a receiver has delivered. It is computed only for a handshake, so
  * that delivery costs nothing. Only the driver thread may use this class once it has started.
  *
- * <p>With {@code picsou run}, a receiver reads the tail from its copy when it starts. It keeps the
- * tail up to date unless the senders vote.
+ * <p>A receiver starts with the tail in its offset, or with {@code picsou run} in its copy. It
+ * keeps the tail up to date unless the senders vote.
  */
 public final class DeliveredTail {
   /** Further frames are dropped, because they would keep their memory in use. */
@@ -22,6 +22,11 @@ public final class DeliveredTail {
   /** Sets the tail of the entries that the receiver has delivered before its start. */
   public void continueCopy(LogTail tail) {
     copy = tail;
+  }
+
+  /** Whether the receiver has started with a tail, which only the copy of a log file has. */
+  boolean continuesCopy() {
+    return !copy.equals(LogTail.NONE);
   }
 
   public void onDelivered(Frame frame) {

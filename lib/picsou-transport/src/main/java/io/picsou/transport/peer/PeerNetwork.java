@@ -264,7 +264,7 @@ public final class PeerNetwork {
   /** Returns the batch with which a receiver answers the hello of a caller. */
   Wire.Batch helloReply() {
     Wire.Hello.Builder hello = identity.hello().toBuilder();
-    if (admission.required().length() > 0) {
+    if (admission.required().length() > 0 || deliveredTail.continuesCopy()) {
       LogTail tail = deliveredTail.get();
       hello.setTailFirst(tail.first()).addAllTail(tail.checksums());
     }
