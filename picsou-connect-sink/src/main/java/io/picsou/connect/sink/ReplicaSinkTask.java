@@ -254,8 +254,8 @@ abstract class ReplicaSinkTask extends SinkTask {
 
   /**
    * Returns whether to fail at a gap that the partition cannot fill. A pair's task never does,
-   * because {@code picsou connect} reports and repairs its stall. The operators of other connectors
-   * watch for failed tasks.
+   * because {@code picsou connect} reports its stall. The operators of other connectors watch for
+   * failed tasks.
    *
    * @param hasPeers whether other replicas write to the same destination
    * @param waited for how long the destination has needed the same entry

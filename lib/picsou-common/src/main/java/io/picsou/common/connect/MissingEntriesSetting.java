@@ -24,8 +24,8 @@ public final class MissingEntriesSetting {
         .importance(ConfigDef.Importance.LOW)
         .documentedAs(
             "What a task does if its partition has lost the next entry, and no replica supplies it."
-                + " The command picsou connect sets wait, because it reports and repairs the stall."
-                + " The value auto means fail, except on a link that the command has started"
+                + " The command picsou connect sets wait, because it reports the stall."
+                + " The value auto means fail, except in an etcd pair that the command has started"
                 + " without this setting.");
   }
 

@@ -232,8 +232,8 @@ public final class LinkKeys {
                   + (side == Side.SENDING
                       ? " A receiver delivers an entry once senders with a stake of r + 1 agree on"
                           + " it. If empty, that takes a majority, so three senders outvote one"
-                          + " whose log differs. For the links of picsou connect and for the"
-                          + " baselines, empty means 0."
+                          + " whose log differs. Empty means 0 only for the etcd pairs of"
+                          + " picsou connect and for the baselines."
                       : " Empty means 0."));
     }
 

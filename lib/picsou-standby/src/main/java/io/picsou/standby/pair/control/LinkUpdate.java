@@ -72,7 +72,8 @@ final class LinkUpdate {
         wanted.put(role, workers.accepted(link, role));
         wanted.get(role).putAll(TopicReplication.chosen(link, role, registered.get(role)));
         keepOffsetLink(role);
-        if (!registered.get(role).containsKey(MissingEntriesSetting.NAME)) {
+        if (link.pair().kind() == PairKind.ETCD
+            && !registered.get(role).containsKey(MissingEntriesSetting.NAME)) {
           // A sink that 1.9.0 has started waits without the setting, so it needs no restart.
           wanted.get(role).remove(MissingEntriesSetting.NAME);
         }

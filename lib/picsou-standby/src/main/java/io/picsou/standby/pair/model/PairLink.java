@@ -244,7 +244,7 @@ public record PairLink(
     }
     if (role.isSource()) {
       settings.put("topic.creation.default.partitions", Integer.toString(side.replicas()));
-    } else if (new LinkId(id).isManaged()) {
+    } else if (pair.kind() == PairKind.FILES || new LinkId(id).isManaged()) {
       settings.put(MissingEntriesSetting.NAME, MissingEntriesSetting.WAIT);
     }
     settings.putAll(

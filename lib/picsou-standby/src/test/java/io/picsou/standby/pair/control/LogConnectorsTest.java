@@ -154,6 +154,17 @@ class LogConnectorsTest {
   }
 
   @Test
+  void theSinksWaitForMissingEntries() throws InterruptedException {
+    start("");
+    connectors.get("a-to-b-writer").remove("on.missing.entries");
+
+    start("");
+
+    assertThat(connectors.get("a-to-b-sender")).containsEntry("on.missing.entries", "wait");
+    assertThat(connectors.get("a-to-b-writer")).containsEntry("on.missing.entries", "wait");
+  }
+
+  @Test
   void connectorsThatWereRegisteredByHandAreLeftAlone() {
     connectors.put(READER, Map.of("file.path", "/log/{replica}"));
 
