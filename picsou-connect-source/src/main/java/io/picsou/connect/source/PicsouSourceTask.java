@@ -118,8 +118,9 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
     String difference = current.copyDifference();
     if (difference != null) {
       throw new ConnectException(
-          ("The file of receiver %s of link %s is a copy of another log than the one that now arrives:"
-                  + " they differ %s. Nothing was overwritten. See docs/troubleshooting.md#another-log")
+          ("The file of receiver %s of link %s differs from the log that now arrives %s. Either the"
+                  + " file is damaged, or it is a copy of another log. Nothing was overwritten. See"
+                  + " docs/troubleshooting.md#another-log")
               .formatted(link.replica(), link.link().id(), difference));
     }
   }

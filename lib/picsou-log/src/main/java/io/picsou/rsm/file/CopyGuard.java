@@ -63,9 +63,8 @@ final class CopyGuard implements CopyOfLog {
   private void requireMatch(LogFingerprint own, LogFingerprint arrived) {
     if (!own.matches(arrived)) {
       throw RsmException.fatal(
-          ("%s is a copy of another log than the one that now arrives: they differ %s. Nothing was"
-                  + " overwritten. Either the source's file was replaced, or two logs share a topic,"
-                  + " a picsou.link.id or a file.path. See docs/troubleshooting.md#another-log")
+          ("%s differs from the log that now arrives %s. Either the file is damaged, or it is a copy"
+                  + " of another log. Nothing was overwritten. See docs/troubleshooting.md#another-log")
               .formatted(path, own.describeDifference(arrived)));
     }
   }

@@ -114,7 +114,7 @@ final class DuplicateCheck {
 
   private void skip(Frame entry, long firstHeld) throws IOException {
     if (Files.isDirectory(path) && FirstEntry.contradicts(path, entry)) {
-      throw anotherLog(entry.first());
+      throw difference(entry.first());
     }
     if (!warned) {
       warned = true;
@@ -131,17 +131,18 @@ final class DuplicateCheck {
     int inStored = 0;
     for (long sequence = offered.first(); sequence <= offered.last(); sequence++) {
       if (!format.content(offered, inOffered).equals(format.content(stored, inStored))) {
-        throw anotherLog(sequence);
+        throw difference(sequence);
       }
       inOffered += offered.sizeAt(inOffered);
       inStored += stored.sizeAt(inStored);
     }
   }
 
-  private RsmException anotherLog(long sequence) {
+  private RsmException difference(long sequence) {
     return RsmException.fatal(
-        ("%s is a copy of another log: its entry %s differs from the one that has arrived. Nothing"
-                + " was overwritten. Give each log its own file.path and topic")
+        ("%s has an entry %s that differs from the one that has arrived. Either the file is damaged,"
+                + " or it is a copy of another log. Nothing was overwritten. See"
+                + " docs/troubleshooting.md#another-log")
             .formatted(path, sequence));
   }
 
@@ -149,12 +150,12 @@ final class DuplicateCheck {
   private Block read(long from, long last, long end, boolean searches) throws IOException {
     Path file = path;
     long base = 1;
-    boolean isLastFile = true;
+    Long nextBase = null;
     if (Files.isDirectory(path)) {
       NavigableSet<Long> bases = Segments.bases(path);
       base = bases.isEmpty() ? 1 : bases.floor(Math.max(from, bases.first()));
       file = Segments.file(path, base);
-      isLastFile = bases.higher(base) == null;
+      nextBase = bases.higher(base);
     }
     if (base > last) {
       return null;
@@ -163,7 +164,7 @@ final class DuplicateCheck {
       EntryScanner scanner;
       if (block != null && block.file().equals(file) && from == block.entries().last() + 1) {
         scanner = format.scanner(file, channel, block.end(), from);
-      } else if (from > base && format == FileFormat.LINES && isLastFile) {
+      } else if (from > base && format == FileFormat.LINES && nextBase == null) {
         scanner =
             format.scanner(
                 file, channel, LineScanner.startOfLast(last - from + 1, channel, end), from);
@@ -175,12 +176,17 @@ final class DuplicateCheck {
       Frame frame;
       do {
         frame = scanner.next(LogScanner.BLOCK_BYTES);
-        if (frame == null) {
-          throw new CorruptLogException(
-              file, scanner.nextSequence(), scanner.offset(), "it is incomplete or missing");
-        }
-      } while (frame.last() < from);
-      return new Block(from, frame, file, scanner.offset());
+      } while (frame != null && frame.last() < from);
+      if (frame != null) {
+        return new Block(from, frame, file, scanner.offset());
+      }
+      if (format != FileFormat.LINES || nextBase == null || scanner.offset() < channel.size()) {
+        throw new CorruptLogException(
+            file, scanner.nextSequence(), scanner.offset(), "it is incomplete or missing");
+      }
     }
+    // The user has compressed or deleted the text segments in between.
+    Block later = read(nextBase, last, end, searches);
+    return later == null ? null : new Block(from, later.entries(), later.file(), later.end());
   }
 }

@@ -57,7 +57,7 @@ class CopyGuardTest {
     try (CopyOfLog copy = open(path, format)) {
       assertThatThrownBy(() -> copy.requireLog(fingerprint("invoice", 500)))
           .hasMessageContainingAll(
-              path + " is a copy of another log", "within the first 16 entries");
+              path + " differs", "damaged", "another log", "within the first 16 entries");
       copy.requireLog(fingerprint("order", 500));
       copy.requireLog(fingerprint("invoice", 10));
       copy.requireLog(LogFingerprint.UNKNOWN);

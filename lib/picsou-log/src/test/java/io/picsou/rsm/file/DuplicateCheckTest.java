@@ -10,6 +10,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Header;
 import io.picsou.rsm.EntryApplier;
 import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -87,6 +88,30 @@ class DuplicateCheckTest {
       copy.apply(log);
       copy.flush();
       assertThat(copy.applied()).isEqualTo(5);
+    }
+  }
+
+  @Test
+  void textSegmentsMayBeCompressedInAnyOrder() throws Exception {
+    List<Entry> log = LongStream.rangeClosed(1, 9).mapToObj(k -> entry(k, "" + k)).toList();
+    List<Entry> other = new ArrayList<>(log);
+    other.set(6, entry(7, "other"));
+    try (EntryApplier copy = open("lines", 4)) {
+      copy.apply(Frame.of(log.subList(0, 8)));
+      copy.flush();
+    }
+    for (long base : new long[] {3, 5}) {
+      Path segment = Segments.file(directory.resolve("copy"), base);
+      Files.move(segment, Path.of(segment + ".gz"));
+    }
+
+    try (EntryApplier copy = open("lines", 4)) {
+      assertThatThrownBy(() -> copy.apply(Frame.of(other)))
+          .hasMessageContainingAll("entry 7 ", "damaged", "another log");
+      copy.apply(Frame.of(log.subList(3, 5)));
+      copy.apply(Frame.of(log));
+      copy.flush();
+      assertThat(copy.applied()).isEqualTo(9);
     }
   }
 

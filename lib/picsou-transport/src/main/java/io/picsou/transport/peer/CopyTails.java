@@ -47,7 +47,8 @@ public final class CopyTails {
       int receiver = IntStream.range(0, receivers.size()).filter(differs).findFirst().orElseThrow();
       refusal =
           ("Entry %s of this sender's log differs from the copy of receiver %s of link %s, so the sender"
-                  + " has stopped before it. Either file was replaced or restored from a backup. See"
+                  + " has stopped before it. Either the copy is damaged, or one of the files was"
+                  + " replaced or restored from a backup. See"
                   + " docs/troubleshooting.md#another-log")
               .formatted(tails.get(receiver).firstDifference(entries), receiver, link.id());
       LOG.error("{}", refusal);
