@@ -6,11 +6,19 @@
 # A worker has thousands of metrics, so each rule that ignores the value caches its matches.
 rules:
   # `make docs` generates the rules for Picsou's metrics.
-  - pattern: 'io.picsou<type=(source|sink|stall), connector="(.*)", partition=(\d+)><>(last_entry|lag_entries|lag_seconds|lag_bytes|last_revision|seconds_since_success|copy_age_seconds|revision_gap|target_database_bytes|source_database_bytes|seconds): .*'
+  - pattern: 'io.picsou<type=(source|sink|stall), connector="(.*)", partition=(\d+)><>(last_entry|lag_entries|lag_seconds|lag_bytes|entry_at_end|last_revision|seconds_since_success|copy_age_seconds|revision_gap|target_database_bytes|source_database_bytes|seconds): .*'
     cache: true
     attrNameSnakeCase: true
     name: picsou_$1_$4
     type: GAUGE
+    labels:
+      connector: $2
+      partition: $3
+  - pattern: 'io.picsou<type=(source|sink|stall), connector="(.*)", partition=(\d+)><>(ends_reached): .*'
+    cache: true
+    attrNameSnakeCase: true
+    name: picsou_$1_$4
+    type: COUNTER
     labels:
       connector: $2
       partition: $3
@@ -49,7 +57,7 @@ rules:
       link: $2
       replica: $3
       peer: $4
-  - pattern: 'io.picsou<type=(position), role="(\w+)", name="(.*)", log="(.*)", topic="(.*)", partition=(\d+)><>(entry|replicas): .*'
+  - pattern: 'io.picsou<type=(position), role="(\w+)", name="(.*)", log="(.*)", topic="(.*)", partition=(\d+)><>(entry|replicas|revision): .*'
     cache: true
     attrNameSnakeCase: true
     name: picsou_$1_$7

@@ -1,5 +1,6 @@
 package io.picsou.it.pair;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.nio.file.StandardOpenOption.APPEND;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,12 +11,14 @@ import io.picsou.it.fixtures.ConnectProcess;
 import io.picsou.it.fixtures.KafkaProcess;
 import io.picsou.it.fixtures.TestFiles;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
+import java.util.zip.GZIPOutputStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -73,7 +76,23 @@ class LogPairIT {
           PAIR, "b.copy.path=%s%nrsm.replicas=1%n".formatted(WORK.resolve("second.txt")), APPEND);
       assertThat(connect(0, "start")).contains("which has 4,000 lines");
       assertThat(connect(0, "verify")).contains("Copy 0 equals the log in lines 1 to 4000.");
+
+      connect(0, "stop");
+      leaveACompressedBacklog();
+      assertThat(connect(0, "start")).contains("is up to date", "which has 2,005,000 lines");
     }
+  }
+
+  /** The stored files are small, although they hold two million lines. */
+  private static void leaveACompressedBacklog() throws IOException {
+    Files.move(WORK.resolve("a-0.txt"), WORK.resolve("a-0.txt.3"));
+    for (int file = 4; file <= 5; file++) {
+      Path archive = WORK.resolve("a-0.txt." + file + ".gz");
+      try (OutputStream out = new GZIPOutputStream(Files.newOutputStream(archive))) {
+        out.write(("file " + file + "\n").repeat(1_000_000).getBytes(UTF_8));
+      }
+    }
+    append(5_001, 6_000);
   }
 
   private static void rotateAndDeleteTheOldestFiles() throws IOException {

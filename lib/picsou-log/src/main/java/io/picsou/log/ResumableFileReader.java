@@ -26,4 +26,7 @@ public interface ResumableFileReader extends CommittedLogReader {
 
   /** Returns the number of bytes that have not been read yet. Any thread may call it. */
   long unreadBytes();
+
+  /** Any thread may call this. A reader that no connector has opened may count none. */
+  ReachedEnds reachedEnds();
 }

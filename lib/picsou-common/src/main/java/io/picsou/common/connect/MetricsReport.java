@@ -41,7 +41,8 @@ public final class MetricsReport {
       bean.getKeyPropertyList()
           .forEach((key, value) ->
               fields.put(key, value.startsWith("\"") ? ObjectName.unquote(value) : value));
-      if (!names.contains(String.valueOf(fields.getOrDefault("connector", fields.get("link"))))) {
+      if (Stream.of("connector", "link", "name")
+          .noneMatch(tag -> fields.get(tag) instanceof String name && names.contains(name))) {
         continue;
       }
       try {

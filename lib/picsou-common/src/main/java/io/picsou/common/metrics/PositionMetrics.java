@@ -20,7 +20,7 @@ public final class PositionMetrics {
   }
 
   /** The component names are metric names. */
-  private record Position(double entry, int replicas) {}
+  private record Position(double entry, int replicas, long revision) {}
 
   /**
    * The setting in which {@code picsou connect} records the link of a pair of log files. It
@@ -29,7 +29,19 @@ public final class PositionMetrics {
    */
   public static final String PAIR_LINK = "command.link.id";
 
+  /**
+   * The setting in which the command counts its changes of such a connector. Tasks publish it, so
+   * that the command can distinguish them from those that they replace.
+   */
+  public static final String PAIR_REVISION = "command.revision";
+
   private PositionMetrics() {}
+
+  /** Returns the {@link #PAIR_REVISION} in some settings, or 0 if they have no valid one. */
+  public static long revision(Map<String, String> settings) {
+    String value = settings.getOrDefault(PAIR_REVISION, "");
+    return value.matches("\\d{1,18}") ? Long.parseLong(value) : 0;
+  }
 
   /**
    * Publishes a position until the result is closed.
@@ -53,9 +65,12 @@ public final class PositionMetrics {
     tags.put("log", settings.getOrDefault(PAIR_LINK, log));
     tags.put("topic", topic);
     tags.put("partition", Integer.toString(partition));
+    long revision = revision(settings);
     return JmxMetrics.register(
         List.of(
             new MetricGroup(
-                "position", tags, List.of(() -> new Position(entry.getAsDouble(), replicas)))));
+                "position",
+                tags,
+                List.of(() -> new Position(entry.getAsDouble(), replicas, revision)))));
   }
 }

@@ -105,6 +105,11 @@ public final class RotationCursor implements Closeable {
     return file;
   }
 
+  /** Returns whether the last listing has shown that no later file has lines. */
+  public boolean isInNewestFile() {
+    return gap == null && !isUnlisted && successor.map(Successor::wasEmpty).orElse(true);
+  }
+
   /** Returns the fields of an offset in that file. */
   public RotationFields fields(long first, LogFingerprint fingerprint) {
     return new RotationFields(

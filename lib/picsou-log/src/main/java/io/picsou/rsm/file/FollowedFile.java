@@ -131,6 +131,10 @@ final class FollowedFile implements OpenFile {
     return frame;
   }
 
+  long size() throws IOException {
+    return channel.size();
+  }
+
   private Frame readFrame(int maxBytes) throws IOException {
     FileOffset before = offsetAfter(last);
     try {

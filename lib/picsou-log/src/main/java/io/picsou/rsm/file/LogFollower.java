@@ -89,7 +89,7 @@ final class LogFollower extends PollingReader {
         if (frame == null && file.isGone()) {
           replaced = file;
           file = null;
-        } else if (frame == null && segmented && hasNextSegment()) {
+        } else if (frame == null && segmented && hasSegmentAfter(offset.sequence())) {
           closeFile();
         } else {
           recognized = true;
@@ -125,7 +125,13 @@ final class LogFollower extends PollingReader {
     }
     if (frame != null) {
       fingerprints.advanceTo(frame.last(), file.channelIfFirst());
+      if (!(segmented && hasSegmentAfter(frame.last()))) {
+        ends.onFrame(frame.last(), position, file.size());
+      }
       return;
+    }
+    if (!awaitsPages) {
+      ends.onEnd(offset.sequence());
     }
     if (offset.hasChecksum()) {
       fingerprints.advanceTo(offset.sequence(), file.channelIfFirst());
@@ -163,7 +169,10 @@ final class LogFollower extends PollingReader {
       return null;
     }
     frame = file.next(maxBytes); // Only now is the segment known to be complete.
-    if (frame != null || file.isGone() || file.awaitsPages() || hasNextSegment()) {
+    if (frame != null
+        || file.isGone()
+        || file.awaitsPages()
+        || hasSegmentAfter(offset.sequence())) {
       return frame;
     }
     Path segment = Segments.file(path, file.base());
@@ -173,8 +182,8 @@ final class LogFollower extends PollingReader {
         : Segments.trimmed(path, needed, later);
   }
 
-  private boolean hasNextSegment() {
-    long needed = offset.sequence() + 1;
+  private boolean hasSegmentAfter(long sequence) {
+    long needed = sequence + 1;
     return needed > file.base() && Files.exists(Segments.file(path, needed));
   }
 
@@ -184,6 +193,7 @@ final class LogFollower extends PollingReader {
         segmented = Files.readAttributes(path, BasicFileAttributes.class).isDirectory();
         file = segmented ? openSegment() : follow(path, 1, offset);
         missing = false;
+        ends.onOpen();
       } catch (NoSuchFileException e) {
         handleMissingFile();
       }

@@ -1,6 +1,7 @@
 package io.picsou.rsm.file;
 
 import io.picsou.core.entry.Frame;
+import io.picsou.log.ReachedEnds;
 import io.picsou.log.ResumableFileReader;
 import io.picsou.rsm.RsmException;
 import java.io.Closeable;
@@ -27,6 +28,7 @@ abstract class PollingReader implements ResumableFileReader {
   private static final long MAX_PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(20);
 
   final Path path;
+  final EndCounter ends = new EndCounter();
 
   private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -55,6 +57,11 @@ abstract class PollingReader implements ResumableFileReader {
       frame = poll(maxBytes);
     }
     return frame;
+  }
+
+  @Override
+  public final ReachedEnds reachedEnds() {
+    return ends.reached();
   }
 
   /**

@@ -187,6 +187,11 @@ final class RotationFollower extends PollingReader {
         closeFile();
       }
       enter(step == Step.WAIT || step == Step.REOPEN ? State.PENDING : State.READING, null);
+      if (frame == null && step == Step.STAY && !awaitsPages) {
+        ends.onEnd(Math.max(skipUpTo, last));
+      } else if (frame != null && file instanceof FollowedFile growing && cursor.isInNewestFile()) {
+        ends.onFrame(Math.max(skipUpTo, frame.last()), position, growing.size());
+      }
       return frame == null ? null : emit(frame);
     }
   }
@@ -331,6 +336,7 @@ final class RotationFollower extends PollingReader {
     fields = cursor.fields(first, fields.fingerprint());
     fileEnd = isReplay ? view.end().orElseThrow() : null;
     position = after.position();
+    ends.onOpen();
     checkedNanos = nanoTime.getAsLong();
   }
 

@@ -11,6 +11,7 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.log.FileOffset;
+import io.picsou.log.ReachedEnds;
 import io.picsou.rsm.file.RotatedLog.Rotator;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -95,6 +96,34 @@ class RotationTest extends RotationFixture {
 
     assertThat(read())
         .containsExactly("id,state", "2", "x".repeat(700_000), "unfinished", "5", "6");
+  }
+
+  @Test
+  void noEndIsReachedWithinACompressedBacklog() throws Exception {
+    rotateAndAppend("a\n".repeat(5_000), "b\n".repeat(5_000), "current\n");
+    for (int index = 0; index < 3; index++) {
+      log.compress(index);
+    }
+    restart();
+
+    for (Frame frame = reader.poll(1_000); frame != null; frame = reader.poll(1_000)) {
+      assertThat(reader.reachedEnds().endsReached()).isZero();
+    }
+    restart();
+    read();
+    assertThat(reader.reachedEnds().entryAtEnd()).isEqualTo(10_002);
+  }
+
+  @Test
+  void anEndIsReachedAlthoughEveryReadFindsLines() throws Exception {
+    long before = reader.reachedEnds().endsReached();
+
+    for (int line = 2; line <= 6; line++) {
+      log.append("line\nunfinished ");
+      assertThat(reader.poll(1_000).last()).isEqualTo(line);
+    }
+
+    assertThat(reader.reachedEnds()).isEqualTo(new ReachedEnds(before + 2, 5));
   }
 
   @Test

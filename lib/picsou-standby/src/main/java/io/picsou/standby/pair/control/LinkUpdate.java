@@ -2,6 +2,7 @@ package io.picsou.standby.pair.control;
 
 import io.picsou.common.connect.MissingEntriesSetting;
 import io.picsou.common.connect.OffsetLinkSetting;
+import io.picsou.common.metrics.PositionMetrics;
 import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.replication.records.LinkId;
 import io.picsou.etcd.replication.records.Scope;
@@ -72,6 +73,9 @@ final class LinkUpdate {
         wanted.put(role, workers.accepted(link, role));
         wanted.get(role).putAll(TopicReplication.chosen(link, role, registered.get(role)));
         keepOffsetLink(role);
+        wanted
+            .get(role)
+            .compute(PositionMetrics.PAIR_REVISION, (key, none) -> registered.get(role).get(key));
         if (link.pair().kind() == PairKind.ETCD
             && !registered.get(role).containsKey(MissingEntriesSetting.NAME)) {
           // A sink that 1.9.0 has started waits without the setting, so it needs no restart.
@@ -319,6 +323,11 @@ final class LinkUpdate {
 
   /** Returns the goal that all four connectors run with their new settings. */
   Goal running(Goal.Move move) {
-    return new Goal.Running(Map.copyOf(wanted), move);
+    Map<ConnectorRole, Map<String, String>> next = new EnumMap<>(wanted);
+    if (link.pair().kind() == PairKind.FILES) {
+      next.replaceAll((role, settings) ->
+          settings.equals(registered.get(role)) ? settings : PairLink.revised(settings));
+    }
+    return new Goal.Running(Map.copyOf(next), move);
   }
 }

@@ -3,10 +3,12 @@ package io.picsou.standby.pair.control;
 import io.picsou.common.Time;
 import io.picsou.common.Timer;
 import io.picsou.rsm.RsmException;
+import io.picsou.standby.pair.logs.CatchUpTarget;
 import io.picsou.standby.pair.logs.LinkView;
 import io.picsou.standby.pair.logs.LogStatus;
 import io.picsou.standby.pair.model.ConnectorRole;
 import io.picsou.standby.pair.model.LogAndCopy;
+import io.picsou.standby.pair.model.PairLink;
 import io.picsou.standby.pair.model.ProgressOutput;
 import io.picsou.standby.pair.planner.ConnectorPlanner;
 import io.picsou.standby.pair.planner.Goal;
@@ -21,29 +23,16 @@ public final class LogCatchUp {
   /** Each poll costs every worker a validation, so a backlog is watched less closely. */
   private static final Duration BACKLOG_INTERVAL = Duration.ofSeconds(3);
 
-  /**
-   * How long changed connectors are observed at least. Old tasks report until they are replaced,
-   * and a reader reports a missing file after 5 s.
-   */
-  private static final Duration PROBATION = Duration.ofSeconds(7);
+  /** How long a fault that a task reports must last, because it may heal. */
+  private static final Duration FAULT_TIMEOUT = Duration.ofSeconds(7);
 
   /** Until then, the progress does not mention a hop that does not work yet. */
   private static final Duration NORMAL_START = Duration.ofSeconds(15);
 
-  /** With fewer unread bytes, the readers count as having reached the end of a growing log. */
-  private static final long BACKLOG_BYTES = 1 << 20;
-
-  private static final long UNKNOWN = Long.MAX_VALUE;
-
   private final PairSession session;
   private final LogConnectors link;
   private final ProgressOutput out;
-
-  /** The entry that all copies must reach, once the readers have passed the backlog. */
-  private long target = UNKNOWN;
-
-  private long leastUnread = Long.MAX_VALUE;
-  private long progress;
+  private final CatchUpTarget target = new CatchUpTarget();
 
   /** When tasks were last restarted, or null. */
   private Duration restartedAt;
@@ -61,28 +50,28 @@ public final class LogCatchUp {
    */
   public LogStatus await(boolean hasChanged) throws InterruptedException {
     restartedAt = hasChanged ? Time.SYSTEM.now() : null;
-    Timer probation = Timer.start(hasChanged ? PROBATION : Duration.ZERO);
     Timer stall = Timer.start(session.timeout());
-    Timer fault = Timer.start(PROBATION);
+    Timer fault = Timer.start(FAULT_TIMEOUT);
     try (ProgressOutput.Waiting waiting = out.beginWait()) {
       while (true) {
         LogStatus status = new LogStatus(link.observe());
         if (fallBackOrRefuseFailures(status.view())) {
-          probation.reset(PROBATION);
           stall.reset();
         }
         List<String> problems = status.problems();
-        if (hasProgressed(status)) {
+        if (target.advance(status)) {
           stall.reset();
         }
-        boolean hasCaughtUp = Math.min(status.receivedEntries(), status.copiedEntries()) >= target;
-        if (hasCaughtUp && problems.isEmpty() && probation.isExpired()) {
+        // Only an open sender shows whether it reaches the receivers. One without a record stays
+        // closed.
+        boolean hasStarted = restartedAt == null || status.haveSendersOpened() || stall.isExpired();
+        if (target.isReached(status) && problems.isEmpty() && hasStarted) {
           return status;
         }
         if (status.reportedFaults().isEmpty()) {
           fault.reset();
         }
-        if (fault.isExpired() || (stall.isExpired() && probation.isExpired())) {
+        if (fault.isExpired() || stall.isExpired()) {
           throw RsmException.fatal(
               "%s%nThe connectors keep running. Fix the cause, and repeat this command. To change %s or %s, first remove the link with picsou connect stop --remove."
                   .formatted(
@@ -94,7 +83,7 @@ public final class LogCatchUp {
         }
         waiting.set(subject(status, problems, stall.elapsed()));
         Time.SYSTEM.sleep(
-            target == UNKNOWN && status.logEntries() > 0 ? BACKLOG_INTERVAL : POLL_INTERVAL);
+            !target.isKnown() && status.unreadBytes() > 0 ? BACKLOG_INTERVAL : POLL_INTERVAL);
       }
     }
   }
@@ -108,34 +97,12 @@ public final class LogCatchUp {
     return idle.compareTo(NORMAL_START) < 0 ? "the tasks to start" : "the copy. " + problems.get(0);
   }
 
-  /**
-   * Returns whether the backlog is smaller than ever, or the link has come closer to the target. A
-   * link that is slower than the application makes no progress, so the wait for it ends.
-   */
-  private boolean hasProgressed(LogStatus status) {
-    LinkView view = status.view();
-    if (target == UNKNOWN
-        && view.replicas(ConnectorRole.READER).size() == view.link().from().replicas()) {
-      long unread = status.unreadBytes();
-      if (unread <= (status.logEntries() == 0 ? 0 : BACKLOG_BYTES)) {
-        target = status.logEntries();
-      }
-      boolean hasShrunk = unread < leastUnread;
-      leastUnread = Math.min(leastUnread, unread);
-      return hasShrunk;
-    }
-    long before = progress;
-    long entries =
-        Math.min(target, status.receivedEntries()) + Math.min(target, status.copiedEntries());
-    progress = target == UNKNOWN ? progress : Math.max(progress, entries);
-    return progress > before;
-  }
-
   /** Returns true if it has withdrawn a default at which tasks have failed. */
   private boolean fallBackOrRefuseFailures(LinkView view) throws InterruptedException {
     Map<ConnectorRole, Map<String, String>> fallbacks =
         session.workers().fallbacks(view.link(), view.connectors());
     if (!fallbacks.isEmpty()) {
+      fallbacks.replaceAll((role, settings) -> PairLink.revised(settings));
       session.reconciler(view.link()).require(new Goal.Running(fallbacks, Goal.Move.ALWAYS));
       restartedAt = Time.SYSTEM.now();
       return true;

@@ -2,6 +2,7 @@ package io.picsou.standby.pair.logs;
 
 import io.picsou.common.connect.MetricsReport;
 import io.picsou.common.connect.WorkerMessage;
+import io.picsou.common.metrics.PositionMetrics;
 import io.picsou.rsm.RsmException;
 import io.picsou.rsm.file.FileConfig;
 import io.picsou.standby.pair.model.ConnectCluster;
@@ -18,6 +19,7 @@ import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
@@ -86,7 +88,7 @@ public record LinkView(
         sides.stream().flatMap(side -> side.unlisted().stream()).distinct().toList());
   }
 
-  /** Returns the latest main metrics of each replica of a connector that has reported. */
+  /** Returns the latest main metrics of each replica that runs with its connector's settings. */
   public SortedMap<Integer, WorkerMessage> replicas(ConnectorRole role) {
     SortedMap<Integer, WorkerMessage> all = new TreeMap<>();
     if (role == ConnectorRole.RECEIVER) {
@@ -95,13 +97,37 @@ public record LinkView(
       of(role, role.isSource() ? "source" : "sink")
           .forEach(bean -> all.put((int) bean.number("partition"), bean));
     }
+    // A task that is stopping may have withdrawn its revision already.
+    all.keySet()
+        .removeIf(replica ->
+            revision(role) > 0 && !revisions(role, replica).equals(Set.of(revision(role))));
     return all;
   }
 
-  /** Returns the beans of a connector's tasks, in the order of their partitions. */
+  private long revision(ConnectorRole role) {
+    RegisteredConnector connector = connectors.get(role);
+    return connector == null ? 0 : PositionMetrics.revision(connector.settings());
+  }
+
+  /** Returns the revisions of the settings with which tasks run a replica. */
+  private Set<Long> revisions(ConnectorRole role, long replica) {
+    return ofType("position")
+        .filter(bean ->
+            bean.text("name").equals(link.name(role)) && bean.number("partition") == replica)
+        .map(bean -> bean.number("Revision"))
+        .collect(Collectors.toSet());
+  }
+
+  /**
+   * Returns the beans of a connector's tasks, in the order of their partitions. It leaves out tasks
+   * that still have earlier settings.
+   */
   Stream<WorkerMessage> of(ConnectorRole role, String type) {
     return ofType(type)
         .filter(bean -> bean.text("connector").equals(link.name(role)))
+        .filter(bean ->
+            revisions(role, bean.number("partition")).stream()
+                .noneMatch(each -> each < revision(role)))
         .sorted(Comparator.comparingLong(bean -> bean.number("partition")));
   }
 

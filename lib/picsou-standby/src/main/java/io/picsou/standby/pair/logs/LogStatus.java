@@ -35,7 +35,7 @@ public record LogStatus(LinkView view) {
     return ofMajority("LagBytes");
   }
 
-  private long ofMajority(String metric) {
+  long ofMajority(String metric) {
     List<Long> values =
         view.replicas(READER).values().stream()
             .map(bean -> bean.number(metric))
@@ -72,6 +72,13 @@ public record LogStatus(LinkView view) {
         .mapToDouble(bean -> Double.parseDouble(bean.text("LagSeconds")))
         .max()
         .orElse(0);
+  }
+
+  /** Returns whether all senders have opened their link, which they do at their first record. */
+  public boolean haveSendersOpened() {
+    return logEntries() == 0
+        || view.ofType("sender").map(bean -> bean.number("replica")).distinct().count()
+            >= link().from().replicas();
   }
 
   private long lastEntry(ConnectorRole role, int replica) {

@@ -325,6 +325,13 @@ public record PairLink(
         : Map.of(OWNER, id);
   }
 
+  /** Returns the changed settings of a connector of log files, with the next revision. */
+  public static Map<String, String> revised(Map<String, String> settings) {
+    Map<String, String> next = new TreeMap<>(settings);
+    next.put(PositionMetrics.PAIR_REVISION, Long.toString(PositionMetrics.revision(settings) + 1));
+    return next;
+  }
+
   private Map<String, String> etcd(ConnectorRole role) {
     Map<String, String> settings = new HashMap<>(Map.of("rsm.id", log()));
     if (!role.isSource()) {

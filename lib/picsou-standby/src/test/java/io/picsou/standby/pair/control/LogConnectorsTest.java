@@ -154,6 +154,17 @@ class LogConnectorsTest {
   }
 
   @Test
+  void onlyAChangeOfItsSettingsGivesAConnectorTheNextRevision() throws InterruptedException {
+    start("");
+    start("b.file.permissions=640");
+    start("b.file.permissions=644");
+    start("b.file.permissions=644");
+
+    assertThat(connectors.get("a-to-b-writer")).containsEntry("command.revision", "2");
+    assertThat(connectors.get(READER)).doesNotContainKey("command.revision");
+  }
+
+  @Test
   void theSinksWaitForMissingEntries() throws InterruptedException {
     start("");
     connectors.get("a-to-b-writer").remove("on.missing.entries");

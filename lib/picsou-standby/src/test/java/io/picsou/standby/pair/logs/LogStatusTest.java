@@ -20,6 +20,8 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 class LogStatusTest {
   private final PairLink link =
@@ -80,6 +82,65 @@ class LogStatusTest {
     at(WRITER, 10, 12, 10);
 
     assertThat(status().problems()).singleElement().asString().contains("Copy 1 has 12 lines");
+  }
+
+  /** Returns the status of a link that has copied all that was read. */
+  private LogStatus reading(long entries, long unreadBytes, long ends) {
+    beans.clear();
+    for (ConnectorRole role : List.of(SENDER, RECEIVER, WRITER)) {
+      at(role, entries, entries, entries);
+    }
+    for (int replica = 0; replica < 3; replica++) {
+      add(
+          "type=source&connector=%s&partition=%s&LastEntry=%s&EntryAtEnd=%3$s&LagBytes=%s&EndsReached=%s"
+              .formatted(link.name(READER), replica, entries, unreadBytes, ends));
+    }
+    return status();
+  }
+
+  @Test
+  void onlyTheReadersEndABacklogWhateverItsSizeSeemsToBe() {
+    CatchUpTarget target = new CatchUpTarget();
+    long entries = 0;
+    for (long unreadBytes : new long[] {10, 5_000_000, 9_000_000, 100}) {
+      LogStatus status = reading(++entries, unreadBytes, 0);
+      assertThat(target.advance(status)).isTrue();
+      assertThat(target.isReached(status)).isFalse();
+    }
+    assertThat(target.advance(status())).isFalse();
+
+    target.advance(reading(8, 100, 1));
+    assertThat(target.isReached(status())).isFalse();
+    target.advance(reading(9, 100, 2));
+    assertThat(target.isReached(reading(8, 100, 2))).isFalse();
+    assertThat(target.isReached(reading(9, 100, 2))).isTrue();
+  }
+
+  @Test
+  void endsFromBeforeTheWaitDoNotCountAndARestartedReaderDoes() {
+    CatchUpTarget target = new CatchUpTarget();
+    target.advance(reading(5, 0, 70));
+    target.advance(reading(5, 0, 1));
+    assertThat(target.isKnown()).isFalse();
+
+    target.advance(reading(5, 0, 3));
+    assertThat(target.isReached(status())).isTrue();
+  }
+
+  @ParameterizedTest
+  @EnumSource(ConnectorRole.class)
+  void tasksWithEarlierSettingsDoNotCount(ConnectorRole role) {
+    Task task = new Task(0, "worker", "RUNNING", null);
+    Map<String, String> changed = PairLink.revised(link.settings(role));
+    connectors.put(role, new RegisteredConnector(link.name(role), changed, task, List.of(task)));
+    atTheEnd(READER, SENDER, RECEIVER, WRITER);
+    String position = "type=position&name=" + link.name(role);
+    add(position + "&partition=0&Revision=1");
+    add(position + "&partition=1&Revision=0");
+    add("type=stall&partition=1&Reason=outdated&connector=" + link.name(role));
+
+    assertThat(status().view().replicas(role)).containsOnlyKeys(0);
+    assertThat(status().problems()).singleElement().asString().doesNotContain("outdated");
   }
 
   @Test
