@@ -161,6 +161,16 @@ final class Listing {
     return next;
   }
 
+  /** Returns whether the names show that no file is missing between this one and the next. */
+  boolean hasNoGapAfter(int index) {
+    try {
+      checkNames(index, index + 1);
+      return true;
+    } catch (ContinuityException e) {
+      return false;
+    }
+  }
+
   private void checkNames(int index, int next) throws ContinuityException {
     Position from = get(index).position();
     Position to = get(next).position();

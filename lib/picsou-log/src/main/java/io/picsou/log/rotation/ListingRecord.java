@@ -110,10 +110,13 @@ public record ListingRecord(
 
   /**
    * Returns whether the recorded files are just before a file, back to one with more than a header.
+   * After a gap in the names, the source's own file may be the missing one.
    */
   boolean precedes(Listing listing, int own) throws IOException {
     int index = own - 1;
-    for (int at = earlier.size() - 1; at >= 0 && index >= 0; index--) {
+    for (int at = earlier.size() - 1;
+        at >= 0 && index >= 0 && listing.hasNoGapAfter(index);
+        index--) {
       Content found = listing.get(index).content();
       if (earlier.get(at).matches(found)) {
         if (found.hasLines() && !found.isPrefixOf(listing.head(own))) {

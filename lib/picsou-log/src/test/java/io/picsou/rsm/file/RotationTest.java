@@ -64,6 +64,21 @@ class RotationTest extends RotationFixture {
   }
 
   @Test
+  void theFileAfterADeletedOneIsNotTakenForItAlthoughItFollowsTheRecordedOne() throws Exception {
+    log.append("1\n");
+    rotateAndAppend("id,state\n");
+    declare("{file}.{down:1}", "headers");
+    read();
+    reader.close();
+    log.append("lost\n");
+    rotateAndAppend("id,state\n2\n", "id,state\n3\n");
+    log.lose(1);
+    restart();
+
+    assertStopsBefore(4, "may only begin with");
+  }
+
+  @Test
   void aNewFileWithTheSameInodeAndHeaderIsNotTakenForACompressedOne() throws Exception {
     log.append("1\n");
     rotateAndAppend("id,state\n2\n", "id,state\n3\n");
