@@ -276,7 +276,7 @@ class FailoverTopologyIT extends TwoClustersFixture {
         loadBalancer.setReuseAddress(true);
         int port = Integer.parseInt(a.substring(a.lastIndexOf(':') + 1));
         loadBalancer.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        assertThat(picsou(0, "promote", c, "--source", b, "--skip=leases"))
+        assertThat(picsou(0, "promote", c, "--source", b, "--skip=chain"))
             .contains("warning: " + b + " is itself a standby", "Clients may write");
       }
     }

@@ -105,13 +105,27 @@ class SafeStandbyIT extends TwoClustersFixture {
       clientA.put("/lock", "held", clientA.grant(600));
       mirror(0, a, b);
       mirror(0, b, c);
-      assertThat(picsou(1, "promote", "--lost", c)).contains("end of a chain", "--skip leases");
-      picsou(0, "promote", "--lost", c, "--skip=leases", "--dry-run");
+      assertThat(picsou(1, "promote", "--lost", c)).contains("end of a chain", "--skip chain");
+      picsou(0, "promote", "--lost", c, "--skip=chain", "--dry-run");
 
       picsou(0, "promote", "--lost", b);
       mirror(0, b, c);
       assertThat(picsou(0, "promote", "--lost", c)).contains("Restored 1 lease");
     }
+  }
+
+  @Test
+  void aPrimaryWithTheCheckpointOfASinkLosesNeitherLeasesNorRevisions() {
+    clientA.put("picsou/applied/deleted", "7");
+    clientA.put("/lock", "held", clientA.grant(600));
+    mirror(0, a, b);
+    long seen = clientA.revision();
+    clusterA.kill(0);
+    assertThat(picsou(1, "promote", "--lost", b)).contains("end of a chain", "--skip chain");
+
+    picsou(0, "promote", "--lost", b, "--skip=chain");
+    assertThat(clientB.grantedTtl(clientB.get("/lock").getLease())).isEqualTo(600);
+    assertThat(clientB.get("/password").getModRevision()).isGreaterThan(seen + 1_000);
   }
 
   @Test
@@ -133,7 +147,7 @@ class SafeStandbyIT extends TwoClustersFixture {
               .start()) {
         String fact = "picsou/applied/!leases/a/source/standby";
         await().until(() -> client.content(fact).containsValue("v1 1"));
-        assertThat(picsou(1, dryRun)).contains("end of a chain", "--skip leases,revision");
+        assertThat(picsou(1, dryRun)).contains("end of a chain", "--skip chain");
 
         picsou(0, "promote", "--lost", b, "--skip=revision");
         await().until(() -> client.content(fact).containsValue("v1 0"));

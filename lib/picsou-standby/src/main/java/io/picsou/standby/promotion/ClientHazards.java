@@ -3,8 +3,6 @@ package io.picsou.standby.promotion;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Finds what would mislead etcd's clients after a promotion, without any error: a watch that gets
@@ -44,8 +42,8 @@ final class ClientHazards {
                   + " connectors, or upgrade picsou mirror.",
               Skip.LEASES));
     }
-    if (plan.revision().isSourceStandby()) {
-      ofChain(plan).ifPresent(hazards::add);
+    if (plan.revision().isSourceStandby() && !plan.skips(Skip.CHAIN)) {
+      hazards.add(ofChain(plan));
     }
     if (plain != null && promisesModRevisions(plan)) {
       String obstacle = plan.rewriteObstacle(plain, reserved);
@@ -57,17 +55,13 @@ final class ClientHazards {
   }
 
   /** Only a mirror passes on the revision of a chain's first cluster. */
-  private static Optional<Objection> ofChain(PromotionPlan plan) {
-    boolean knowsRevision = plan.standby().isMirrored();
-    List<Skip> needed =
-        (knowsRevision ? Stream.of(Skip.LEASES) : Stream.of(Skip.LEASES, Skip.REVISION))
-            .filter(part -> !plan.skips(part))
-            .toList();
-    String reason =
-        ("It is the end of a chain, so it lacks the leases%s of the first cluster. If its source is"
-                + " no longer meant to be a standby, promote that cluster, and let replication catch up.")
-            .formatted(knowsRevision ? "" : " and the revision");
-    return needed.isEmpty() ? Optional.empty() : Optional.of(new Objection(reason, needed));
+  private static Objection ofChain(PromotionPlan plan) {
+    return Objection.of(
+        ("Its source has the checkpoint of a mirror or sink, so it may be the end of a chain, which"
+                + " lacks the leases%s of the first cluster. If its source is no longer meant to be"
+                + " a standby, promote that cluster, and let replication catch up.")
+            .formatted(plan.standby().isMirrored() ? "" : " and the revision"),
+        Skip.CHAIN);
   }
 
   /** Returns whether clients may keep the mod revisions that they have cached. */

@@ -9,6 +9,9 @@ public enum Skip {
   /** Applying the entries that are still in Kafka, which needs the workers. */
   DRAIN(
       "Entries that are still in Kafka are then lost. Unless the standby was bumped, also restart all clients that watch or cache revisions."),
+  /** Checking that the source is no standby itself. The promotion still does all of its work. */
+  CHAIN(
+      "If the source is the primary, nothing is lost. Otherwise delete old locks and sessions yourself, and restart all clients that watch or cache revisions."),
   /** Restoring the creation order of leased keys. */
   ORDER("Locks and elections may then change their order."),
   /** Attaching keys to leases. */

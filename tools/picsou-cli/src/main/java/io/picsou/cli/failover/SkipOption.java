@@ -13,8 +13,8 @@ public final class SkipOption {
       paramLabel = "PART",
       split = ",",
       description =
-          "Leave out parts of the promotion: drain, order, leases, revision, rewrite, compaction, quota"
-              + " or verification. A refusal names the part, and what clients lose without it."
+          "Leave out parts of the promotion: drain, chain, order, leases, revision, rewrite, compaction,"
+              + " quota or verification. A refusal names the part, and what clients lose without it."
               + " drain needs --lost, and loses the entries that are still in Kafka. picsou connect"
               + " failover then needs no Connect worker.")
   private Set<Skip> skipped = new HashSet<>();
