@@ -16,6 +16,7 @@ import io.picsou.etcd.client.keys.Page;
 import io.picsou.etcd.replication.apply.EtcdApplier;
 import io.picsou.etcd.replication.conflict.ForeignKeySet;
 import io.picsou.etcd.replication.records.SnapshotChunk;
+import io.picsou.rsm.UnansweredException;
 import io.picsou.rsm.etcd.EtcdRevision;
 import io.picsou.rsm.etcd.EtcdRevision.Operation;
 import java.util.ArrayList;
@@ -71,6 +72,33 @@ class ApplierTakeoverIT extends SharedMemberFixture {
     }
     assertThat(client.count("ours/")).isEqualTo(keys);
     assertKnownToTheNextApplier(busy.keys());
+  }
+
+  /** The clients' keys are between those of an entry that is too large to guard each key. */
+  @Test
+  @Timeout(60)
+  void aLargeEntryPassesClientsThatNeverPause() throws Exception {
+    clear();
+    List<Operation> puts =
+        IntStream.range(0, 3_000)
+            .mapToObj(
+                i -> Operation.put(bytes((i % 2 == 0 ? "ours/a/" : "ours/z/") + i), bytes("v")))
+            .toList();
+    Frame frame = Frame.of(List.of(Entry.of(1, new EtcdRevision(puts).encode())));
+    BusyClients busy = new BusyClients(client, "ours/m/");
+    try (busy;
+        EtcdApplier applier = Scenario.open()) {
+      while (applier.applied() < 1) {
+        try {
+          applier.apply(frame);
+          applier.flush();
+        } catch (UnansweredException e) {
+          // The steps continue in the next call.
+        }
+      }
+    }
+    assertThat(client.count("ours/a/") + client.count("ours/z/")).isEqualTo(puts.size());
+    assertThat(client.count("ours/m/")).isEqualTo(busy.keys().size());
   }
 
   /** The clients' keys are inside the interval that the chunk covers. */

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import io.etcd.jetcd.api.RequestOp;
+import io.picsou.etcd.client.BusyClients;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.replication.records.MirrorCheckpoint;
@@ -295,21 +296,43 @@ class MirrorIT {
       MirrorWriter frozen =
           new MirrorWriter(one, one, settings.target(), settings.range(), context);
       frozen.readCheckpoint();
-      frozen.write(checkpoint, change("1"));
+      frozen.write(checkpoint, change("fence/a", "1"));
       MirrorWriter active =
           new MirrorWriter(other, other, settings.target(), settings.range(), context);
       active.readCheckpoint();
       active.write(checkpoint.heldBy(2), new ChangeSet());
-      assertThatThrownBy(() -> frozen.write(checkpoint, change("2")))
+      assertThatThrownBy(() -> frozen.write(checkpoint, change("fence/a", "2")))
           .isInstanceOf(MirrorWriter.TakenOverException.class);
       assertThat(data(both.target, "fence/")).containsEntry("fence/a", "1");
     }
   }
 
-  private static ChangeSet change(String value) {
+  private static ChangeSet change(String key, String value) {
     ChangeSet changes = new ChangeSet();
-    changes.set(ByteString.copyFromUtf8("fence/a"), ByteString.copyFromUtf8(value));
+    changes.set(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value));
     return changes;
+  }
+
+  /** A mirror to another prefix leaves out the keys that are reserved at its source. */
+  @Test
+  @Tag("slow")
+  void aLargeRevisionPassesClientsThatWriteBetweenItsKeys(@TempDir Path own) throws Exception {
+    try (EtcdCluster from = EtcdCluster.start(own, 1);
+        EtcdClient source = from.client(0)) {
+      long lease = source.grant(600);
+      IntStream.range(0, 2_100)
+          .parallel()
+          .forEach(i -> source.put((i % 2 == 0 ? "a/" : "z/") + i, "v", lease));
+      MirrorSettings settings =
+          MirrorRun.settings(from.endpoints(), both.to.endpoints(), "", "nested/");
+      MirrorRun.sync(settings);
+      source.revoke(lease);
+      BusyClients busy = new BusyClients(both.target, "nested/picsou/applied/");
+      try (busy) {
+        MirrorRun.sync(settings);
+      }
+      assertThat(both.target.count("nested/")).isEqualTo(busy.keys().size());
+    }
   }
 
   @Test

@@ -79,6 +79,9 @@ public final class CheckpointedWriter implements AutoCloseable {
   /** How many stale lease records {@link #tryWrite} may delete. Refusals lower it for a while. */
   private int maxCleanupDeletes = Integer.MAX_VALUE;
 
+  /** Whether the target has refused the last {@link #tryWrite}, whose keys had one guard. */
+  private boolean wasRangeRefused;
+
   /** Null until the lease records are read, and again after {@link #invalidate}. */
   private LeaseLedger ledger;
 
@@ -277,7 +280,7 @@ public final class CheckpointedWriter implements AutoCloseable {
    * Returns conditions that fail if another client has written one of the changed keys since the
    * last {@link #findForeignWrites}. The list is empty if detection has not started. More changes
    * than {@link #maxBatchKeys} are guarded as one range, so a foreign write between their keys
-   * delays them too.
+   * refuses them too.
    */
   public List<Compare> noForeignWrite(ChangeSet changes) {
     long checkedRevision = foreignWrites.checkedRevision();
@@ -363,6 +366,9 @@ public final class CheckpointedWriter implements AutoCloseable {
   /**
    * Like {@link #write}, for a caller that can make its transactions smaller. From each refusal the
    * writer learns about the target's limits, which {@link #fits} and {@link #maxBatchKeys} reflect.
+   *
+   * @throws TooLargeException also if more than {@link #maxBatchKeys} changes are refused twice in
+   *     a row. Clients may never stop writing between their keys, so each key needs its own guard
    */
   public Outcome tryWrite(
       String what,
@@ -385,6 +391,14 @@ public final class CheckpointedWriter implements AutoCloseable {
     try {
       Outcome outcome = commit(what, request, value, changes, records);
       maxCleanupDeletes = (int) Math.min(Integer.MAX_VALUE, 2L * maxCleanupDeletes + 1);
+      boolean isRangeRefused = outcome == Outcome.REFUSED && changes.size() > maxBatchKeys();
+      if (isRangeRefused && wasRangeRefused) {
+        throw new TooLargeException(
+            what + " has too many keys to pass the writes of other clients",
+            null,
+            /* mayFitNow= */ false);
+      }
+      wasRangeRefused = isRangeRefused;
       return outcome;
     } catch (RsmException e) {
       Status status = Status.fromThrowable(e);
