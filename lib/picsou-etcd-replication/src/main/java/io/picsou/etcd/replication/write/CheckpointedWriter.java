@@ -292,8 +292,8 @@ public final class CheckpointedWriter implements AutoCloseable {
           new KeyInterval(
               Collections.min(changes.keys(), KeyInterval.ORDER),
               KeyInterval.after(Collections.max(changes.keys(), KeyInterval.ORDER)));
-      return unchangedSince(
-          scope.within(span), Math.max(checkedRevision, checkpoint.getModRevision()));
+      // Without a watch, the writer's own keys can fail this too. The refusal then causes a scan.
+      return unchangedSince(scope.within(span), checkedRevision);
     }
     return changes.keys().stream().map(key -> noForeignWrite(key, checkedRevision)).toList();
   }

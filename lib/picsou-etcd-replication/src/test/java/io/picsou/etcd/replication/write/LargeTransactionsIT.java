@@ -123,6 +123,13 @@ class LargeTransactionsIT {
         assertThat(writer.findForeignWrites()).containsOnlyKeys(bytes(key));
         assertThat(write(500, "third")).isEqualTo(Outcome.WRITTEN);
       }
+
+      int large = writer.maxBatchKeys() + 1;
+      client.put("copy/7", "foreign");
+      assertThat(write(1, "own")).isEqualTo(Outcome.WRITTEN);
+      assertThat(write(large, "fourth")).isEqualTo(Outcome.REFUSED);
+      assertThat(writer.findForeignWrites()).containsOnlyKeys(bytes("copy/7"));
+      assertThat(write(large, "fifth")).isEqualTo(Outcome.WRITTEN);
     }
   }
 
