@@ -63,6 +63,24 @@ class SafeStandbyIT extends TwoClustersFixture {
     }
   }
 
+  @Test
+  @Tag("slow")
+  void aCertificateThatTheClusterDoesNotRequireProtectsNothing() {
+    TestCertificate certificate = TestCertificate.renew(directory);
+    String[] flags = {
+      "--cert-file=" + certificate.certificate(), "--key-file=" + certificate.key()
+    };
+    try (EtcdCluster open =
+        EtcdCluster.start(directory.resolve("c"), 1, certificate.settings(), flags)) {
+      Etcdctl.enableAuthentication(clusterA);
+      List<String> login = new ArrayList<>(List.of("--user", ROOT));
+      login.addAll(options("--dest-", certificate));
+      assertThat(mirror(1, a, open.endpoints(), login.toArray(String[]::new)))
+          .contains("authentication disabled");
+      mirror(0, open.endpoints(), b, options("--", certificate).toArray(String[]::new));
+    }
+  }
+
   private static List<String> options(String prefix, TestCertificate certificate) {
     Map<String, String> settings = certificate.settings();
     return List.of(

@@ -104,6 +104,14 @@ public final class EtcdConfig {
     return of(all);
   }
 
+  /** Returns the same settings without the login and the client certificate. */
+  public EtcdConfig withoutCredentials() {
+    Map<String, String> all = new HashMap<>(config.originalsStrings());
+    all.keySet().removeAll(List.of(USER, PASSWORD, SSL_CERTIFICATE));
+    all.keySet().removeIf(key -> key.startsWith("etcd.ssl.key")); // The key and the key store.
+    return of(all);
+  }
+
   /** Parses settings for use without a connector. Unknown keys are ignored. */
   public static EtcdConfig of(Map<String, String> settings) {
     ConfigDef def = defineApplier(defineReader(defineConnection(new ConfigDef())));

@@ -1,6 +1,7 @@
 package io.picsou.standby.failover;
 
 import io.picsou.etcd.client.EtcdConfig;
+import io.picsou.etcd.client.connection.KvClient;
 import java.util.Optional;
 
 /**
@@ -18,11 +19,11 @@ public record AccessControl(String name, EtcdConfig config, Query authentication
 
   /** Returns why this cluster must not get the keys of a primary, and the remedy. */
   public Optional<String> exposes(AccessControl primary) throws InterruptedException {
-    if (hasClientCertificate() || authentication.isEnabled()) {
+    if (authentication.isEnabled() || KvClient.requiresCertificate(config)) {
       return Optional.empty();
     }
     boolean hasLogin = primary.authentication.isEnabled();
-    if (!hasLogin && !primary.hasClientCertificate()) {
+    if (!hasLogin && !KvClient.requiresCertificate(primary.config)) {
       return Optional.empty();
     }
     return Optional.of(
@@ -30,9 +31,5 @@ public record AccessControl(String name, EtcdConfig config, Query authentication
                 + " connect could read and change the copy. Create the users of %1$s and run"
                 + " `etcdctl auth enable` there, or let it require client certificates.")
             .formatted(name, primary.name, hasLogin ? "a login" : "a client certificate"));
-  }
-
-  private boolean hasClientCertificate() {
-    return !config.clientCertificates().isEmpty();
   }
 }

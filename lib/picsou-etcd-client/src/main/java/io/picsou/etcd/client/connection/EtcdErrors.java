@@ -171,6 +171,16 @@ public final class EtcdErrors {
         || isFromEtcd(status);
   }
 
+  /**
+   * Returns whether the server has ended the TLS handshake with an alert that demands a client
+   * certificate. Java and OpenSSL name the alerts alike.
+   */
+  static boolean demandsCertificate(Status status) {
+    return contains(status, "certificate_required")
+        || contains(status, "bad_certificate")
+        || contains(status, "handshake_failure");
+  }
+
   /** Returns whether a login failed because the cluster has authentication disabled. */
   static boolean authenticationIsOff(Status status) {
     return contains(status, "authentication is not enabled");

@@ -198,6 +198,22 @@ public final class EtcdMember implements AutoCloseable {
             MoreExecutors.directExecutor());
   }
 
+  /** Returns whether the member, or a proxy before it, explicitly rejects this connection. */
+  ListenableFuture<Boolean> rejectsConnection() {
+    return FluentFuture.from(hasAuthentication(AuthenticateRequest.getDefaultInstance()))
+        .transform(response -> false, MoreExecutors.directExecutor())
+        .catching(
+            StatusRuntimeException.class,
+            failure -> {
+              Status status = failure.getStatus();
+              if (EtcdErrors.demandsCertificate(status) || EtcdErrors.isPermanent(status)) {
+                return true;
+              }
+              throw failure;
+            },
+            MoreExecutors.directExecutor());
+  }
+
   /** Returns a blocking key-value stub with the request timeout. */
   public KVGrpc.KVBlockingStub kv() {
     return withDeadline(requestTimeout, KVGrpc.newBlockingStub(channel));

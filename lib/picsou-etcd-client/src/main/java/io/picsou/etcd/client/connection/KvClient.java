@@ -237,6 +237,22 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
   }
 
   /**
+   * Returns whether a cluster that admits these settings rejects them without their client
+   * certificate. Only an explicit rejection counts, so it fails if no member responds.
+   */
+  public static boolean requiresCertificate(EtcdConfig config) throws InterruptedException {
+    if (config.clientCertificates().isEmpty()) {
+      return false;
+    }
+    Duration timeout =
+        config.getDuration(EtcdConfig.REQUEST_TIMEOUT).multipliedBy(config.endpoints().size());
+    String what = "the request without a client certificate";
+    try (KvClient stranger = new KvClient(config.withoutCredentials(), timeout)) {
+      return stranger.call(what, what, EtcdMember::rejectsConnection);
+    }
+  }
+
+  /**
    * Discards the history before a revision.
    *
    * @throws HistoryUnavailableException if that revision is compacted already
