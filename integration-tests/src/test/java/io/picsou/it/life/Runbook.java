@@ -22,7 +22,7 @@ final class Runbook {
 
   /** The refusals for which the runbook says to give up what the standby's Kafka has received. */
   private static final String DRAIN_REFUSALS =
-      "Start its workers|its sink does not apply|Cannot drain the topic at";
+      "Start its workers|is not registered|its sink does not apply|Cannot drain the topic at";
 
   private final Deployment pair;
   private final Clients clients;

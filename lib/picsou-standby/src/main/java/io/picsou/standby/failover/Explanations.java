@@ -178,8 +178,11 @@ record Explanations(Site source, Site target, Operator operator) {
       case CANNOT_DRAIN ->
           undrained(
               observed.target(),
-              "%s. %s may have received entries that it has not applied. Start its workers or restore access to them, and repeat this command."
-                  .formatted(connectors.replaceFirst("\\.$", ""), targetName()));
+              observed.forward().areMissingAtTarget()
+                  ? "%s may have received entries that it has not applied, because one of its connectors is not registered. To apply them, register it again with its former settings."
+                      .formatted(targetName())
+                  : "%s. %s may have received entries that it has not applied. Start its workers or restore access to them, and repeat this command."
+                      .formatted(connectors.replaceFirst("\\.$", ""), targetName()));
     };
   }
 

@@ -84,6 +84,11 @@ public record Connectors(
     return atSource == Presence.BOTH && atTarget == Presence.BOTH && !link.isEmpty();
   }
 
+  /** Returns whether the target's workers lack a connector, so that its topic cannot be drained. */
+  public boolean areMissingAtTarget() {
+    return atTarget == Presence.NONE || atTarget == Presence.ONE;
+  }
+
   /** Returns whether at least one side is in the given state. */
   boolean eitherSideIs(Presence presence) {
     return atSource == presence || atTarget == presence;

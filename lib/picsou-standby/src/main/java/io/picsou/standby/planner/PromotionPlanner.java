@@ -165,7 +165,7 @@ final class PromotionPlanner {
     }
     List<Step> steps = new ArrayList<>();
     if (target.role() == Role.STANDBY) {
-      if (connectors.atTarget() == Presence.UNREACHABLE
+      if ((connectors.atTarget() == Presence.UNREACHABLE || connectors.areMissingAtTarget())
           && !target.isRejoining()
           && !allowIncomplete
           && (target.checkpoint() == null || !target.checkpoint().hasDiverged())) {

@@ -130,6 +130,22 @@ class FailoverCommandIT {
         .contains("To accept that, run: picsou connect failover", "--skip leases");
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"etcd-sink", "picsou-source", "etcd-sink,picsou-source"})
+  void aStandbyThatLacksAConnectorIsPromotedOnlyIfTheDrainIsSkipped(String deleted) {
+    operator.connect(0, "start", "a", "b");
+    operator.connect(0, "stop");
+    List.of(deleted.split(",", -1)).forEach(each -> mirror.workers("b").delete("a-to-b-" + each));
+    mirror.workers("a").kill();
+    a.kill(0);
+
+    assertThat(operator.connect(1, "failover", "b", "--lost"))
+        .contains("is not registered", "--skip drain")
+        .doesNotContain("Fenced");
+    assertThat(operator.connect(0, "failover", "b", "--lost", "--skip=drain"))
+        .contains("Clients may write");
+  }
+
   @Test
   void aProtectedPrimaryIsNotCopiedIntoAnOpenStandby() throws Exception {
     Etcdctl.enableAuthentication(a);

@@ -91,6 +91,10 @@ final class FakeWorkers implements AutoCloseable {
         List.of(Map.of("partition", Map.of(), "offset", Map.of("seq", sequence, "shift", shift)));
   }
 
+  synchronized void delete(String name) {
+    connectors.remove(name);
+  }
+
   /** Leaves what a command does that is killed while it registers a stopped connector again. */
   synchronized void keepOnlyBackup(String name) {
     connectors.put(name + "-backup", connectors.remove(name));
