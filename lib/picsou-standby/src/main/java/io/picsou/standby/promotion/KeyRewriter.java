@@ -17,8 +17,8 @@ import java.util.function.Function;
  * clients have seen at the source. Otherwise a compare-and-swap with such a revision could succeed
  * by chance. The requests carry no values, so they cannot change any. Stateless.
  *
- * <p>A promotion refuses instead if the user may not write all these keys, if they would leave less
- * than a tenth of the quota, or if they would take more than 1 MiB of an unknown quota.
+ * <p>A promotion refuses instead if the user may not write all these keys, or if they would leave
+ * less than a tenth of a known quota.
  */
 final class KeyRewriter {
   /** More keys than this would lengthen the outage by more than about a minute. */

@@ -374,11 +374,11 @@ final class PromotionPlan {
       return String.format(
           Locale.ROOT, "writing more than %,d keys again takes too long", KeyRewriter.MAX_KEYS);
     }
-    if (plain.growth() > spareBytes(reserved)) {
-      return "writing the keys again takes %s, which %s"
-          .formatted(
-              mebibytes(plain.growth()),
-              storage.isKnown() ? "is too much for the quota" : "may exceed the unknown quota");
+    if (storage.isKnown()
+        && !skipped.contains(Skip.QUOTA)
+        && plain.growth() > spareBytes(reserved)) {
+      return "writing the keys again takes %s, which is too much for the quota"
+          .formatted(mebibytes(plain.growth()));
     }
     return mayWrite(plain.outdated().stream().map(Outdated::key).toList())
         ? null

@@ -9,6 +9,7 @@ import static org.awaitility.Awaitility.await;
 import io.etcd.jetcd.api.AlarmRequest;
 import io.etcd.jetcd.api.AlarmType;
 import io.etcd.jetcd.api.KeyValue;
+import io.picsou.common.local.LocalPorts;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
 import io.picsou.etcd.client.EtcdConfig;
@@ -23,6 +24,7 @@ import io.picsou.etcd.replication.readiness.StatusPoller;
 import io.picsou.etcd.replication.readiness.Storage;
 import io.picsou.etcd.replication.records.Fence;
 import io.picsou.rsm.RsmException;
+import io.picsou.testkit.TcpProxy;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -352,8 +354,22 @@ class PromotionChecksIT {
     addPlain(35, 100_000);
     storage();
     assertRefused(standby(), "mod revision", "quota", "--skip rewrite");
+    new Promotion(Set.of(Skip.QUOTA)).check(standby());
     assertPromotes(standby(), Skip.REWRITE);
     assertThat(output).anyMatch(line -> line.contains("not guaranteed"));
+  }
+
+  /** Before etcd 3.6, only {@code /metrics} has the quota, and this proxy does not serve it. */
+  @Test
+  void theKeysAreWrittenAgainEvenIfTheQuotaIsUnknown() throws Exception {
+    start();
+    addPlain(20, 100_000);
+    int closed = LocalPorts.next();
+    try (TcpProxy proxy =
+        TcpProxy.routing(request -> request.startsWith("GET") ? closed : cluster.port(0))) {
+      assertPromotes(standby(APP, Map.of(EtcdConfig.ENDPOINTS, proxy.endpoint())));
+    }
+    assertThat(keys(APP)).allMatch(key -> key.getModRevision() > SOURCE_REVISION);
   }
 
   @Test
