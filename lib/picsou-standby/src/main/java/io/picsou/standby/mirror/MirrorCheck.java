@@ -140,7 +140,7 @@ public final class MirrorCheck implements AutoCloseable {
 
   /** Returns why a promotion of a mirror's target would be refused. */
   public List<String> promotionObjections() throws InterruptedException {
-    return PromotionForecast.of(targetSite);
+    return PromotionForecast.of(targetSite, /* scans= */ true);
   }
 
   /**

@@ -182,6 +182,16 @@ public final class Promotion {
     }
   }
 
+  /** Makes those parts of {@link #check} whose cost does not grow with the number of keys. */
+  public void checkWithoutScan(Standby standby) throws InterruptedException {
+    try (KvClient etcd = new KvClient(standby.config(), timeout)) {
+      LeaseIndex unread = new LeaseIndex(heapBytes);
+      new PromotionPlan(
+              etcd, standby, skipped, unread, revision -> false, progress, /* isThorough= */ false)
+          .check(null, 0, List.of());
+    }
+  }
+
   /** Returns the keys without a lease as they were at the first call, unless none is outdated. */
   private PlainKeys readOnce(Standby standby, PromotionPlan plan) throws InterruptedException {
     PlainKeys known = plan.knownPlainKeys(null, 0);
@@ -241,7 +251,8 @@ public final class Promotion {
   private PromotionPlan plan(KvClient etcd, Standby standby, LongPredicate isKnown)
       throws InterruptedException {
     awaitPrefetch();
-    return new PromotionPlan(etcd, standby, skipped, index(standby), isKnown, progress);
+    return new PromotionPlan(
+        etcd, standby, skipped, index(standby), isKnown, progress, /* isThorough= */ true);
   }
 
   private LeaseIndex index(Standby standby) {

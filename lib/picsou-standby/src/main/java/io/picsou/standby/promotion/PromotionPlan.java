@@ -68,6 +68,8 @@ final class PromotionPlan {
    * Reads the standby, and updates the index of its leased keys.
    *
    * @param isKnown selects revisions that change neither a key of the range nor a lease record
+   * @param isThorough false leaves out the leased keys and the probes of the request limits. Such a
+   *     plan finds only some objections, and must not be carried out
    */
   PromotionPlan(
       KvClient etcd,
@@ -75,7 +77,8 @@ final class PromotionPlan {
       Set<Skip> skipped,
       LeaseIndex index,
       LongPredicate isKnown,
-      ProgressListener progress)
+      ProgressListener progress,
+      boolean isThorough)
       throws InterruptedException {
     this.etcd = etcd;
     this.standby = standby;
@@ -84,8 +87,12 @@ final class PromotionPlan {
     this.progress = progress;
     this.records = standby.leaseKeys().records();
     this.revision = RevisionPlan.read(etcd, standby, skipped);
-    this.limits = RequestLimits.probe(etcd, standby);
-    index.update(etcd, standby, limits, isKnown, progress);
+    this.limits =
+        isThorough ? RequestLimits.probe(etcd, standby) : new RequestLimits(etcd, standby);
+    // Without the source's revision, only the records can show that leases were replicated.
+    if (isThorough || !revision.hasLeases()) {
+      index.update(etcd, standby, limits, isKnown, progress);
+    }
     this.recorded = index.leases();
     this.leases = leases(skipped);
     this.order = order(leases, skipped);

@@ -41,7 +41,8 @@ final class RequestLimits {
   private int ops;
   private int batchBytes = MAX_BATCH_BYTES;
 
-  private RequestLimits(KvClient etcd, Standby standby) {
+  /** Assumes that the standby has the limits in its settings. */
+  RequestLimits(KvClient etcd, Standby standby) {
     this.etcd = etcd;
     this.absentKey = standby.leaseKeys().promotion("absent");
     this.ops = standby.config().maxTxnOps();

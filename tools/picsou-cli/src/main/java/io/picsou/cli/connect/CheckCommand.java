@@ -89,7 +89,7 @@ final class CheckCommand implements Callable<Integer> {
     for (PairLink link : directions(pair)) {
       preflight.check(link);
       if (pair.kind() == PairKind.ETCD && !preflight.sawUnreachableSide()) {
-        ofStandbys.addAll(session.checkStandby(link));
+        ofStandbys.addAll(session.checkStandby(link, /* scans= */ true));
       }
       Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);
       for (PairSide side : preflight.sidesWithWorkers()) {

@@ -52,7 +52,7 @@ import picocli.CommandLine.Spec;
       "Reports which side is the primary, how old the copy is, and whether it would survive the loss of any one worker.",
       "It needs no JMX, works while a side is down, and changes nothing. The exit code is 1 if a side"
           + " does not answer or is not one cluster, a task does not run, or the copy is missing, incomplete, too old or of another history.",
-      "It warns of whatever would make a promotion refuse.",
+      "It warns of what would make a promotion refuse, unless that takes a scan of the keys.",
       "For log files, it says how many lines the copy is behind, or which hop is broken and why."
     })
 final class PairStatusCommand implements Callable<Integer> {
@@ -307,7 +307,7 @@ final class PairStatusCommand implements Callable<Integer> {
           () -> {
             try (PairSession session = open(link.pair(), login.security())) {
               session.contactEtcd();
-              return session.checkStandby(link);
+              return session.checkStandby(link, /* scans= */ false);
             }
           });
     }

@@ -6,7 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertAll;
 import io.picsou.cli.Picsou;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.client.EtcdCluster;
+import io.picsou.etcd.client.EtcdConfig;
 import io.picsou.etcd.client.Etcdctl;
+import io.picsou.etcd.client.connection.MemberMetrics;
 import io.picsou.etcd.replication.lease.LeaseKeys;
 import io.picsou.etcd.replication.lease.SourceFact;
 import io.picsou.etcd.replication.records.SnapshotMarker;
@@ -128,6 +130,25 @@ class FailoverCommandIT {
     assertThat(operator.connect(1, "status")).contains(forecast, "--skip leases");
     assertThat(operator.connect(1, "failover", "b", "--lost", "--skip=drain"))
         .contains("To accept that, run: picsou connect failover", "--skip leases");
+  }
+
+  @Test
+  void theStatusReadsNoReplicatedKeys() throws Exception {
+    int valueBytes = 500_000;
+    try (EtcdClient primary = a.client(0)) {
+      primary.put("/plain", "v".repeat(valueBytes));
+      primary.put("/leased", "v".repeat(valueBytes), primary.grant(600));
+    }
+    operator.connect(0, "start", "a", "b");
+    operator.connect(0, "stop");
+    EtcdConfig config = EtcdConfig.of(Map.of(EtcdConfig.ENDPOINTS, b.endpoints()));
+    MemberMetrics before = MemberMetrics.read(config, b.endpoint(0));
+    assertThat(operator.connect(1, "status")).doesNotContain("promotion", "Cannot tell");
+    MemberMetrics after = MemberMetrics.read(config, b.endpoint(0));
+    for (String direction : List.of("sent", "received")) {
+      String bytes = "etcd_network_client_grpc_%s_bytes_total".formatted(direction);
+      assertThat(after.gauge(bytes) - before.gauge(bytes)).as(bytes).isBetween(1L, 50_000L);
+    }
   }
 
   @ParameterizedTest

@@ -287,15 +287,17 @@ public final class PairSession implements Operator, AutoCloseable {
   /**
    * Returns what endangers the standby of a direction without stopping replication: an error if
    * strangers can read it, and a warning for each reason to refuse its promotion.
+   *
+   * @param scans see {@link PromotionForecast#of}
    */
-  public List<Finding> checkStandby(PairLink direction) throws InterruptedException {
+  public List<Finding> checkStandby(PairLink direction, boolean scans) throws InterruptedException {
     List<Finding> findings = new ArrayList<>();
     try {
-      PromotionForecast.of(standby(logNames.current(direction, /* sourceIsLost= */ true)))
-          .forEach(text -> findings.add(new Finding(Finding.Level.WARNING, text)));
       new StandbyCheck(direction, this::etcd)
           .exposure()
           .ifPresent(text -> findings.add(new Finding(Finding.Level.ERROR, text)));
+      PromotionForecast.of(standby(logNames.current(direction, /* sourceIsLost= */ true)), scans)
+          .forEach(text -> findings.add(new Finding(Finding.Level.WARNING, text)));
     } catch (RsmException e) {
       findings.add(
           new Finding(
