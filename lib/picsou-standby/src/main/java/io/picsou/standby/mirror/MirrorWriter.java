@@ -197,10 +197,14 @@ final class MirrorWriter implements AutoCloseable {
     return targetKey.substring(range.toPrefix().size());
   }
 
-  /** A deletion is harmless if the copy has not reached the key yet, or the source lacks it too. */
+  /**
+   * A deletion is harmless if the copy has not reached the key yet, the mirror has written it
+   * again, or the source lacks it too.
+   */
   private boolean isMissed(ByteString suffix) throws InterruptedException {
     return checkpoint != null
         && KeyRange.isBelow(suffix, checkpoint.copied())
+        && cluster.get("reading a deleted key", range.targetKey(suffix), 0).getVersion() == 0
         && source
                 .get("reading a key that the target has lost", range.prefix().concat(suffix), 0)
                 .getVersion()

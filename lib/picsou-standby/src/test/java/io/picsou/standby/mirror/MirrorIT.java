@@ -313,6 +313,25 @@ class MirrorIT {
     return changes;
   }
 
+  @Test
+  void aDeletedKeyThatTheMirrorHasWrittenAgainIsNotMissed() throws Exception {
+    both.source.put("back/a", "1");
+    MirrorSettings settings = both.below("back/");
+    MirrorRun.sync(settings);
+    MirrorContext context = new MirrorContext(() -> false, line -> {});
+    ByteString prefix = settings.range().prefix();
+    try (ClusterClient source = new ClusterClient(settings.source(), context, prefix);
+        ClusterClient target = new ClusterClient(settings.target(), context, prefix);
+        MirrorWriter writer =
+            new MirrorWriter(source, target, settings.target(), settings.range(), context)) {
+      MirrorCheckpoint checkpoint = writer.readCheckpoint();
+      both.target.delete("back/a");
+      writer.write(checkpoint, change("back/a", "1"));
+      writer.check();
+    }
+    both.assertEqual("back/");
+  }
+
   /** A mirror to another prefix leaves out the keys that are reserved at its source. */
   @Test
   @Tag("slow")
