@@ -249,6 +249,7 @@ class FailoverCommandIT {
     operator.connect(0, "stop");
     mirror.workers("b").keepOnlyBackup("a-to-b-picsou-source");
     assertThat(operator.connect(0, "failover", "b", "--lost", "--dry-run"))
+        .contains("Would apply the entries")
         .doesNotContain("restored");
     assertThat(operator.connect(0, "failover", "b", "--lost"))
         .contains("started a-to-b-picsou-source", "started a-to-b-etcd-sink");

@@ -397,6 +397,10 @@ public final class PairSession implements Operator, AutoCloseable {
       if (lost != null) {
         workers.at(side).expect(direction.rolesAt(side).stream().map(direction::name).toList());
       }
+      if (lost != null && !mayChange && !pair.isDeclared() && !isLost(side)) {
+        // A dry run must not refuse for a connector that the promotion would restore.
+        return new PairConnectors(direction, side, workers.findOrBackups(direction, side));
+      }
       PairConnectors connectors = PairConnectors.find(workers, direction, side);
       boolean restored =
           mayChange

@@ -125,6 +125,18 @@ public final class PairWorkers {
     return find(link, side -> true);
   }
 
+  /** Like {@link #find}, but a backup stands in for a connector that was being moved. */
+  Map<ConnectorRole, RegisteredConnector> findOrBackups(PairLink link, PairSide side)
+      throws InterruptedException {
+    Map<String, RegisteredConnector> all = at(side).connectors();
+    Map<ConnectorRole, RegisteredConnector> found = new EnumMap<>(ConnectorRole.class);
+    for (ConnectorRole role : link.rolesAt(side)) {
+      found.computeIfAbsent(
+          role, key -> all.getOrDefault(link.name(role), all.get(backupName(link, role))));
+    }
+    return found;
+  }
+
   /** Like {@link #find}, but the tasks of workers that do not answer are UNREACHABLE. */
   public Map<ConnectorRole, RegisteredConnector> observe(PairLink link, PairSide side)
       throws InterruptedException {
