@@ -1,7 +1,5 @@
 package io.picsou.runner;
 
-import java.util.stream.IntStream;
-import java.util.Map;
 import static io.picsou.runner.FakeConnectors.probe;
 import static io.picsou.runner.FakeConnectors.sink;
 import static io.picsou.runner.FakeConnectors.source;
@@ -13,8 +11,10 @@ import io.picsou.runner.FakeConnectors.Probe;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;

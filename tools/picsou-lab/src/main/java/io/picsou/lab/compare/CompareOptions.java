@@ -67,7 +67,8 @@ public final class CompareOptions {
   @Option(
       names = "--lines",
       paramLabel = "N",
-      description = "Number of lines in the backlog. Default: those in the first 200 MB, but at most 2,000,000")
+      description =
+          "Number of lines in the backlog. Default: those in the first 200 MB, but at most 2,000,000")
   Long lines;
 
   @Option(

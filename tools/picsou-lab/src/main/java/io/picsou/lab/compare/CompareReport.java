@@ -80,7 +80,7 @@ public record CompareReport(Results results) {
   }
 
   private static String wrap(String text) {
-    return text.replaceAll("(.{1,%d})(?: |$)".formatted(TEXT_WIDTH), "$1\n").stripTrailing();
+    return text.replaceAll("\\G(.{1," + TEXT_WIDTH + "}|\\S+)(?: |$)", "$1\n").stripTrailing();
   }
 
   public void addTo(HtmlDocument html) {

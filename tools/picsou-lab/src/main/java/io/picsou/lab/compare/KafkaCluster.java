@@ -1,6 +1,5 @@
 package io.picsou.lab.compare;
 
-import org.apache.kafka.common.errors.TopicExistsException;
 import static com.google.common.util.concurrent.Uninterruptibles.getUninterruptibly;
 
 import io.picsou.cli.process.OauthUrls;
@@ -22,6 +21,7 @@ import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.TimeoutException;
+import org.apache.kafka.common.errors.TopicExistsException;
 
 /**
  * The user's brokers or new ones, and the topics that the comparison has created there. Only those
@@ -115,7 +115,8 @@ final class KafkaCluster implements AutoCloseable {
       return new Topic(this, name);
     } catch (ExecutionException e) {
       requireAlive();
-      if (e.getCause() instanceof TimeoutException || e.getCause() instanceof TopicExistsException) {
+      if (e.getCause() instanceof TimeoutException
+          || e.getCause() instanceof TopicExistsException) {
         progress.accept("If the brokers have created topic " + name + ", delete it yourself.");
       }
       String advice =

@@ -1,13 +1,12 @@
 package io.picsou.lab.compare;
 
-import java.nio.file.Files;
 import io.picsou.lab.bench.rounds.Environment;
 import io.picsou.lab.bench.rounds.Results;
-import io.picsou.lab.bench.rounds.Round;
 import io.picsou.lab.bench.rounds.Rounds;
 import io.picsou.lab.bench.rounds.SystemResult;
 import io.picsou.lab.demo.etcd.Installation;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +23,14 @@ public final class KafkaComparison {
    * @param fileSystem the type of the one with the copies, which decides what fsync costs
    * @param ownBrokers whether the comparison has started the brokers
    */
-  record Parameters(String log, long lines, long bytes, int load, int rounds, String fileSystem, boolean ownBrokers) {}
+  record Parameters(
+      String log,
+      long lines,
+      long bytes,
+      int load,
+      int rounds,
+      String fileSystem,
+      boolean ownBrokers) {}
 
   private final CompareOptions options;
   private final ClientSettings client;
@@ -70,7 +76,14 @@ public final class KafkaComparison {
       List<SystemResult> systems = new Rounds(0, options.rounds, progress).run(drivers);
       String name = options.log == null ? null : options.log.getFileName().toString();
       Parameters parameters =
-          new Parameters(name, log.lines(), log.bytes(), log.load(options), options.rounds, Files.getFileStore(directory).type(), startsBrokers());
+          new Parameters(
+              name,
+              log.lines(),
+              log.bytes(),
+              log.load(options),
+              options.rounds,
+              Files.getFileStore(directory).type(),
+              startsBrokers());
       return new Results(
           parameters, Environment.here(version), systems, notes(parameters, log.isShort()));
     }
@@ -96,7 +109,8 @@ public final class KafkaComparison {
             + " has no vote, so only the first column does the same work.");
     notes.add(
         "Both delays include up to 20 ms in which a sender's reader notices the line. The files are on "
-            + parameters.fileSystem() + ".");
+            + parameters.fileSystem()
+            + ".");
     if (options.replicationFactor > 1) {
       notes.add("Kafka waits for all three in-sync brokers, and Picsou for two of its receivers.");
     }
@@ -106,7 +120,8 @@ public final class KafkaComparison {
               + " Picsou's stay on this machine.");
     }
     if (isShort) {
-      notes.add("The backlog is too short to measure a rate or bytes. Use a log of at least 20 MB.");
+      notes.add(
+          "The backlog is too short to measure a rate or bytes. Use a log of at least 20 MB.");
     }
     return notes;
   }

@@ -146,7 +146,8 @@ final class KafkaReplicator implements Replicator {
     Map<String, Object> client = cluster.client();
     client.put(ProducerConfig.COMPRESSION_TYPE_CONFIG, options.compression.name());
     client.put(ProducerConfig.BATCH_SIZE_CONFIG, BATCH_BYTES);
-    // Full batches and the default level of zstd give Kafka fewer bytes than the shims' settings, and the flush below sends the last one.
+    // Full batches and the default level of zstd give Kafka fewer bytes than the shims' settings,
+    // and the flush below sends the last one.
     client.put(ProducerConfig.LINGER_MS_CONFIG, 1_000);
     client.put(ProducerConfig.MAX_REQUEST_SIZE_CONFIG, messageBytes);
     var failure = new AtomicReference<Exception>();

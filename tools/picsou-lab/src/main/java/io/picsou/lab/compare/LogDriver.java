@@ -122,8 +122,8 @@ record LogDriver(
       double received = (double) receivers.stop() / (log.lines() + load.count());
       Map<String, Double> metrics = new LinkedHashMap<>();
       if (!log.isShort()) {
- metrics.put(CROSSED, system.crossedBytes(received));
-}
+        metrics.put(CROSSED, system.crossedBytes(received));
+      }
       metrics.put(DELAY, Quantiles.median().compute(delays));
       metrics.put(TAIL_DELAY, Quantiles.percentiles().index(99).compute(delays));
       metrics.put(PAUSE, pauseMillis / 1e3);

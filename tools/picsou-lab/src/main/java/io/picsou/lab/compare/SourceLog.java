@@ -1,10 +1,10 @@
 package io.picsou.lab.compare;
 
-import java.io.InterruptedIOException;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import java.io.BufferedOutputStream;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -54,7 +54,9 @@ record SourceLog(Path file, long lines, long bytes, int longestLine) {
     long bytes = 0;
     int longest = 0;
     try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(file), 1 << 20)) {
-      while (maxLines == null ? bytes < CompareOptions.DEFAULT_LOG_BYTES && lines < CompareOptions.DEFAULT_MAX_LINES : lines < maxLines) {
+      while (maxLines == null
+          ? bytes < CompareOptions.DEFAULT_LOG_BYTES && lines < CompareOptions.DEFAULT_MAX_LINES
+          : lines < maxLines) {
         if (Thread.currentThread().isInterrupted()) {
           throw new InterruptedIOException();
         }
