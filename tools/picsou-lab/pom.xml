@@ -13,6 +13,8 @@
   <description>The demos, the simulator's command, and the benchmarks with their reports.</description>
 
   <properties>
+    <!-- As in the archive. The client of Kafka 3.7 cannot log in with SASL on Java 24 or newer. -->
+    <kafka.version>${kafka.newest.version}</kafka.version>
     <skipTests>${skip.tools}</skipTests>
   </properties>
 

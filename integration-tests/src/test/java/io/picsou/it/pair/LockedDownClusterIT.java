@@ -9,9 +9,11 @@ import io.picsou.it.fixtures.KafkaJvm;
 import io.picsou.it.fixtures.SecuredKafka;
 import io.picsou.it.fixtures.TestFiles;
 import io.picsou.it.pair.LockedDownSide.Policy;
+import io.picsou.testkit.Host;
+import io.picsou.testkit.Jvm;
+import io.picsou.testkit.ServerProcess;
+import java.io.File;
 import java.io.IOException;
-import java.io.PrintWriter;
-import java.io.StringWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,11 +21,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.apache.kafka.common.errors.GroupNotEmptyException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /**
  * Operates a pair under the restrictions of docs/connect-clusters.md, with exactly the permissions
@@ -37,16 +40,12 @@ class LockedDownClusterIT {
   private Path pair;
   private List<String> settings;
 
+  /** Kafka 3.7 cannot log in with SASL on Java 24 or newer, so all servers have the newest one. */
   @ParameterizedTest
-  @CsvSource({
-    "oldest, NO_OVERRIDES",
-    "oldest, OWN_LOGIN",
-    "newest, NO_OVERRIDES",
-    "newest, OWN_LOGIN"
-  })
-  void replicatesAndFailsOver(String version, Policy policy) throws Exception {
-    Path work = WORK.resolve(version + "-" + policy);
-    Path libs = version.equals("oldest") ? TestFiles.kafkaLibs() : TestFiles.newestKafkaLibs();
+  @EnumSource(Policy.class)
+  void replicatesAndFailsOver(Policy policy) throws Exception {
+    Path work = WORK.resolve(policy.name());
+    Path libs = TestFiles.newestKafkaLibs();
     Path plugins = work.resolve("plugins");
     TestFiles.unpack(TestFiles.sourceArchive(), plugins);
     TestFiles.unpack(TestFiles.sinkArchive(), plugins);
@@ -109,7 +108,7 @@ class LockedDownClusterIT {
   /**
    * Fails over twice, so that the third link reuses topics that contain records of the first link.
    */
-  private void moveClients(SecuredKafka kafka, EtcdClient atA, EtcdClient atB) {
+  private void moveClients(SecuredKafka kafka, EtcdClient atA, EtcdClient atB) throws Exception {
     connect(0, "start", "a", "b");
     put(atA, "moved", "a");
     awaitCopy(atB);
@@ -133,7 +132,7 @@ class LockedDownClusterIT {
   }
 
   /** Uses the remaining requests and stored keys: a change in place, a handover and a drain. */
-  private void changeAndFailOver(EtcdClient atA, EtcdClient atB) throws IOException {
+  private void changeAndFailOver(EtcdClient atA, EtcdClient atB) throws Exception {
     writePairFile();
     assertThat(connect(0, "start", "a", "b"))
         .contains("changed the consumer's login")
@@ -178,18 +177,25 @@ class LockedDownClusterIT {
     Files.write(pair, lines.values());
   }
 
-  private String connect(int exitCode, String command, String... more) {
+  /** Runs the command as a process, because this JVM has the client of Kafka 3.7. */
+  private String connect(int exitCode, String command, String... more)
+      throws IOException, InterruptedException {
     List<String> arguments = new ArrayList<>(List.of("connect", command, pair.toString()));
     arguments.addAll(List.of(more));
-    StringWriter output = new StringWriter();
-    PrintWriter writer = new PrintWriter(output, true);
-    int actual =
-        Picsou.commandLine()
-            .setOut(writer)
-            .setErr(writer)
-            .execute(arguments.toArray(String[]::new));
-    assertThat(actual).as("%s%n%s", arguments, output).isEqualTo(exitCode);
-    assertThat(output.toString()).doesNotContain("pa$$word");
-    return output.toString();
+    Path built = TestFiles.examples().resolveSibling("tools/picsou-cli/target");
+    String classPath =
+        built.resolve("classes")
+            + File.pathSeparator
+            + Files.readString(built.resolve("class-path")).strip();
+    Path log = Files.createTempFile(pair.getParent(), command, ".log");
+    try (ServerProcess picsou = new ServerProcess(command, Host.loopback(command), log)) {
+      Process process =
+          picsou.start(new Jvm(classPath, Jvm.SMALL).command(Picsou.class.getName(), arguments));
+      assertThat(process.waitFor(10, TimeUnit.MINUTES)).as("%s has ended", arguments).isTrue();
+      String output = Files.readString(log);
+      assertThat(process.exitValue()).as("%s%n%s", arguments, output).isEqualTo(exitCode);
+      assertThat(output).doesNotContain("pa$$word");
+      return output;
+    }
   }
 }

@@ -93,7 +93,7 @@ class CompareWithKafkaIT {
   void aUsersLogCrossesSecuredBrokersAndNoTopicIsLeft() throws Exception {
     String log = "\uFEFFfirst\r\n\r\n" + "é line\r\n".repeat(1000) + "no line feed";
     Files.writeString(HOME.resolve("my log"), log);
-    KafkaJvm jvm = new KafkaJvm(TestFiles.kafkaLibs(), List.of());
+    KafkaJvm jvm = new KafkaJvm(TestFiles.newestKafkaLibs(), List.of());
     try (SecuredKafka kafka = new SecuredKafka(HOME.resolveSibling("secured"), jvm)) {
       kafka.createTopic("team.orders", 1, Map.of());
       kafka.addUser("team", PASSWORD, allow("team.", CREATE, WRITE, READ, DELETE));

@@ -25,7 +25,7 @@ class TopicFeedTest {
     private int records;
 
     Refusing() {
-      super(false, new ByteArraySerializer(), new ByteArraySerializer());
+      super(false, null, new ByteArraySerializer(), new ByteArraySerializer());
     }
 
     @Override
@@ -55,7 +55,7 @@ class TopicFeedTest {
   @Test
   void sendsTheRequestedNumberOfEntries() throws IOException {
     MockProducer<byte[], byte[]> broker =
-        new MockProducer<>(true, new ByteArraySerializer(), new ByteArraySerializer());
+        new MockProducer<>(true, null, new ByteArraySerializer(), new ByteArraySerializer());
     try (TopicFeed feed =
         new TopicFeed(Replicator.PICSOU, broker, "topic", 1, Payloads.random(10))) {
       feed.send(ENTRIES);
@@ -66,7 +66,7 @@ class TopicFeedTest {
   @Test
   void aPackedTopicHasAllEntriesInFewRecords() throws IOException {
     MockProducer<byte[], byte[]> broker =
-        new MockProducer<>(true, new ByteArraySerializer(), new ByteArraySerializer());
+        new MockProducer<>(true, null, new ByteArraySerializer(), new ByteArraySerializer());
     try (TopicFeed feed =
         new TopicFeed(Replicator.MIRRORMAKER_PACKED, broker, "topic", 1, Payloads.random(1_000))) {
       feed.send(1_200);
@@ -80,7 +80,7 @@ class TopicFeedTest {
   @Test
   void mirrorMakersPartitionsGetConsecutiveEntriesWithoutHeaders() throws IOException {
     MockProducer<byte[], byte[]> broker =
-        new MockProducer<>(true, new ByteArraySerializer(), new ByteArraySerializer());
+        new MockProducer<>(true, null, new ByteArraySerializer(), new ByteArraySerializer());
     Payloads history = Payloads.kubernetes();
     try (TopicFeed feed =
         new TopicFeed(Replicator.MIRRORMAKER_UNORDERED, broker, "topic", 3, history)) {
@@ -108,7 +108,7 @@ class TopicFeedTest {
   @Test
   void everyPartitionGetsTheWholeLog() throws IOException {
     MockProducer<byte[], byte[]> broker =
-        new MockProducer<>(true, new ByteArraySerializer(), new ByteArraySerializer());
+        new MockProducer<>(true, null, new ByteArraySerializer(), new ByteArraySerializer());
     try (TopicFeed feed =
         new TopicFeed(Replicator.PICSOU, broker, "topic", 2, Payloads.random(10))) {
       feed.send(2);
