@@ -34,6 +34,10 @@ final class KafkaReplicator implements Replicator {
   private final CompareOptions options;
   private final KafkaCluster cluster;
   private final int messageBytes;
+
+  /** Consecutive lines in one partition cost the shims less, and compress better. */
+  private final long stripeEntries;
+
   private final double plainBytes;
   private KafkaCluster.Topic topic;
 
@@ -42,6 +46,7 @@ final class KafkaReplicator implements Replicator {
     this.options = options;
     this.cluster = cluster;
     this.messageBytes = Math.max(DEFAULT_MESSAGE_BYTES, log.longestLine() + HEADER_BYTES);
+    this.stripeEntries = Math.max(1, BATCH_BYTES / 2 * log.lines() / log.bytes());
     // A missing permission must show before the user's lines are in a topic.
     cluster.create(1, messageBytes).close();
     this.plainBytes = (double) sendPlain(log) / log.lines();
@@ -65,6 +70,7 @@ final class KafkaReplicator implements Replicator {
   public List<String> settings() {
     return List.of(
         SENDERS + " idempotent producers with a partition each",
+        "stripe.entries=" + stripeEntries,
         options.receivers() + " consumers that call fsync after each batch",
         cluster.isLocal() ? "new brokers on this machine" : "brokers at " + cluster.bootstrap(),
         "replication.factor=" + options.replicationFactor,
@@ -107,6 +113,7 @@ final class KafkaReplicator implements Replicator {
     settings.put("topic", topic.name());
     settings.put("topic.create", "false");
     settings.put("replicas", String.valueOf(SENDERS));
+    settings.put("stripe.entries", String.valueOf(stripeEntries));
     settings.put(end, "file");
     settings.put("file.path", file.toString());
     settings.put("file.format", "lines");
@@ -133,8 +140,8 @@ final class KafkaReplicator implements Replicator {
   }
 
   /**
-   * Each record of a shim has a header of 24 bytes, and each partition has every other line. That
-   * adds up to 90% for short lines, and is not Kafka's fault.
+   * Each record of a shim has a header of 24 bytes. That adds up to 90% for short lines, and is not
+   * Kafka's fault.
    */
   @Override
   public double crossedBytes(double received) {
