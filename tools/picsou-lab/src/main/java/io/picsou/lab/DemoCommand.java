@@ -121,7 +121,7 @@ final class DemoCommand implements Callable<Integer> {
       names = "--compare",
       description =
           "First compare Picsou with plain Kafka, as picsou compare does, and at the end with the"
-              + " paper's other protocols. This takes about five more minutes.")
+              + " paper's other protocols. This takes about six more minutes.")
   private boolean compare;
 
   @Option(names = "--json", description = "Print the report as JSON.")

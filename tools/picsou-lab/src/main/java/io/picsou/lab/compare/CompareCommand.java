@@ -25,7 +25,7 @@ import picocli.CommandLine.Spec;
     sortOptions = false,
     description = {
       "Compares Picsou with plain Kafka, on a generated log or on your own log and brokers.",
-      "In about three minutes, it measures the rate, the CPU time, the bytes that cross, the delay"
+      "In three to five minutes, it measures the rate, the CPU time, the bytes that cross, the delay"
           + " at a steady load, and the pause after a sender is killed. It fails if a copy differs"
           + " from the log."
     })

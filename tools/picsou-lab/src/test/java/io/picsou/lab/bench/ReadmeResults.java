@@ -93,19 +93,21 @@ final class ReadmeResults {
   }
 
   private void plainKafka() throws IOException {
-    RawResult result = read("own-processes");
+    Results small = rounds("kafka-200b");
+    Results large = rounds("kafka-10kb");
+    String vote = "with plain Kafka. If its senders vote, Picsou reaches %s.";
     row(
         "[Throughput without Connect workers](%s#as-separate-processes) on loopback, with lines of 200 B",
-        result.numberAfter("200 .* zstd +PICSOU"),
-        result.numberAfter("200 .* zstd +KAFKA"),
+        rate(small, "Picsou"),
+        rate(small, "Kafka"),
         RATE,
-        "with plain Kafka");
+        vote.formatted(twoDigits(rate(small, "Picsou with a vote"))));
     row(
         "The same with lines of 10 kB",
-        result.numberAfter("10000 .* zstd +PICSOU"),
-        result.numberAfter("10000 .* zstd +KAFKA"),
+        rate(large, "Picsou"),
+        rate(large, "Kafka"),
         RATE,
-        "with plain Kafka");
+        vote.formatted(twoDigits(rate(large, "Picsou with a vote"))));
   }
 
   private void mirrorMaker() throws IOException {
