@@ -101,7 +101,9 @@ class LockedDownClusterIT {
     assertThat(connect(0, "check"))
         .contains("the workers' own compression", "consumer.isolation.level=read_committed")
         .contains("ok: b: topic picsou-b-sent is suitable")
-        .doesNotContain("error:", "unknown:");
+        .doesNotContain("error:")
+        // Without overrides, nothing shows which metric reporters the workers' consumers have.
+        .doesNotContainPattern("unknown: (?!.: whether the sink's consumers have a JMX reporter)");
     assertThat(atB.revision()).as("a check changes nothing").isEqualTo(revision);
   }
 

@@ -59,7 +59,8 @@ final class LockedDownSide implements AutoCloseable {
                 "etcd=" + password("etcd"),
                 "rest=" + password("rest"),
                 "kafka=" + password("kafka")));
-    etcd = EtcdCluster.start(directory.resolve("etcd"), MEMBERS);
+    // The test's clients log in once, and may be idle for longer than the default of five minutes.
+    etcd = EtcdCluster.start(directory.resolve("etcd"), MEMBERS, "--auth-token-ttl=3600");
   }
 
   /** Returns the password for a service. It differs between the sides. */

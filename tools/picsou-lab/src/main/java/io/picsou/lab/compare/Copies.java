@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Watches the receivers' files from outside, in the same way for each system. Not thread-safe. */
 final class Copies {
@@ -21,10 +22,13 @@ final class Copies {
 
   private final List<Path> files;
   private final HealthCheck health;
+  private final Supplier<String> output;
   private final long[] sizes;
-  private Timer stall = Timer.start(STALL_TIMEOUT);
+  private final Timer stall = Timer.start(STALL_TIMEOUT);
 
-  Copies(List<Path> files, HealthCheck health) {
+  /** The output is that of the replicas, for the error after a stall. */
+  Copies(List<Path> files, HealthCheck health, Supplier<String> output) {
+    this.output = output;
     this.files = files;
     this.health = health;
     this.sizes = new long[files.size()];
@@ -43,19 +47,20 @@ final class Copies {
       long size = files.get(i).toFile().length();
       if (size > sizes[i]) {
         sizes[i] = size;
-        stall = Timer.start(STALL_TIMEOUT);
+        stall.reset();
       }
     }
     if (stall.isExpired()) {
       throw new IOException(
-          "No copy has grown for %s s. Their sizes are %s."
-              .formatted(STALL_TIMEOUT.toSeconds(), Arrays.toString(sizes)));
+          "No copy has grown for %s s. Their sizes are %s.%n%s"
+              .formatted(STALL_TIMEOUT.toSeconds(), Arrays.toString(sizes), output.get()));
     }
     return Arrays.stream(sizes).min().orElseThrow();
   }
 
   /** Waits until all copies have a size, and returns the longest time that one took to grow. */
   Duration await(long bytes) throws IOException, InterruptedException {
+    stall.reset();
     long[] nanos = new long[sizes.length];
     long previous = System.nanoTime();
     for (long shortest = 0; shortest < bytes; ) {

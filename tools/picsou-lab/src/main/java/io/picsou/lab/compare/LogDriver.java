@@ -84,7 +84,8 @@ record LogDriver(
                   senders.requireAlive();
                   receivers.requireAlive();
                   system.requireServersAlive();
-                });
+                },
+                () -> senders.output() + receivers.output());
         Map<String, Double> metrics = measureBacklog(senders, receivers, copies);
         if (withLoad) {
           metrics.putAll(measureLoad(senders, receivers, copies));

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /** The processes of one side in one round. Not thread-safe. */
 final class Replicas implements AutoCloseable {
@@ -60,6 +61,13 @@ final class Replicas implements AutoCloseable {
     for (ServerProcess process : processes) {
       process.requireAlive();
     }
+  }
+
+  /** Returns the end of each process's output. */
+  String output() {
+    return processes.stream()
+        .map(each -> each.name() + ": " + ServerProcess.lastLines(each.log()) + "\n")
+        .collect(Collectors.joining());
   }
 
   /** Kills the first replica with SIGKILL, and starts it again at once, as a supervisor would. */

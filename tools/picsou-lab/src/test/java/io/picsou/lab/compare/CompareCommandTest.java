@@ -74,7 +74,7 @@ class CompareCommandTest {
             Files.writeString(directory.resolve("1"), "a\nc\n"),
             Files.writeString(directory.resolve("2"), "a\nb\nb\n"));
 
-    assertThat(new Copies(files, () -> {}).differences(log))
+    assertThat(new Copies(files, () -> {}, () -> "").differences(log))
         .containsExactly(
             "the copy of receiver 1 differs at byte 2", "the copy of receiver 2 differs at byte 4");
   }
