@@ -105,7 +105,7 @@ class StoppedReplicaTest {
     worker.topic.headMap(offset + 10).clear();
     run(50);
 
-    assertThat((String) stall("Reason")).contains("its entry 50 differs");
+    assertThat((String) stall("Reason")).contains("an entry 50 that differs");
     assertThat(copy).hasSize(100 * LINE_BYTES);
     assertThat(worker.commit()).isEmpty();
   }
