@@ -204,6 +204,16 @@ public final class KvClient implements EtcdCaller, AutoCloseable {
                     .txn(each)));
   }
 
+  /**
+   * Makes the next request replace an unanswered one, even if they are equal. A caller needs that
+   * if responses from before this moment would be out of date.
+   */
+  public void discardUnanswered() {
+    if (pendingRequest != null) {
+      pendingRequest = new Object();
+    }
+  }
+
   /** Returns the index of the current member, which may change with any request. */
   public int currentMember() {
     return selector.current();

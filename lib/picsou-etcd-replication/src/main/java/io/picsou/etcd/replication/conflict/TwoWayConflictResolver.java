@@ -77,6 +77,7 @@ public final class TwoWayConflictResolver {
     if (sequence != cachedSequence) {
       // Another applier has finished the previous entry.
       cachedRevisions.clear();
+      target.discardUnanswered();
       cachedSequence = sequence;
     }
     boolean logLoses = Echo.losesConflictsTo(log, author);

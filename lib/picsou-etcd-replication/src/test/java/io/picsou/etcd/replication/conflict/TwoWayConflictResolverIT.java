@@ -22,6 +22,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * Log a loses conflicts to log b, so it echoes b's changes back to the cluster where they were
@@ -64,15 +66,19 @@ class TwoWayConflictResolverIT {
     }
   }
 
-  /** The first entry was left to another applier while etcd was slow. */
-  @Test
-  void doesNotReuseCachedReadsForTheNextEntry() throws Exception {
+  /** The first entry was left to another applier while etcd was slow, in its first or next read. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void doesNotReuseCachedReadsForTheNextEntry(boolean firstReadHangs) throws Exception {
     AtomicBoolean slow = new AtomicBoolean(true);
     try (FakeMember member =
             new FakeMember(
                 observer -> {},
                 (read, observer) -> {
                   boolean ofCheckpoint = read.getKey().equals(EtcdClient.bytes("picsou/applied/a"));
+                  if (firstReadHangs && ofCheckpoint && slow.get()) {
+                    return;
+                  }
                   if (read.getRevision() == 0) {
                     written(observer, ofCheckpoint ? 12 : slow.get() ? 7 : 12, "theirs");
                   } else if (!slow.get()) {
