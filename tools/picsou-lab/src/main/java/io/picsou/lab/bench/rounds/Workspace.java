@@ -40,7 +40,7 @@ public final class Workspace {
     interruption.interruptThisThread();
     try {
       return inDirectory(parent, work);
-    } catch (IOException | RuntimeException e) {
+    } catch (IOException | InterruptedException | RuntimeException e) {
       if (!interruption.requested()) {
         throw e;
       }
