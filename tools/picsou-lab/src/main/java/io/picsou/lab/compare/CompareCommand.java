@@ -79,11 +79,18 @@ public final class CompareCommand implements Callable<Integer> {
       throws IOException, InterruptedException {
     PrintWriter err = spec.commandLine().getErr();
     String version = spec.root().version()[0];
-    Results results =
-        Workspace.run(
-            data,
-            interruption,
-            directory -> comparison.run(version, directory.toAbsolutePath(), err::println));
+    Results results;
+    try {
+      results =
+          Workspace.run(
+              data,
+              interruption,
+              directory -> comparison.run(version, directory.toAbsolutePath(), err::println));
+    } catch (InterruptedException e) {
+      // After a signal, the process exits as soon as this method has ended.
+      err.println("interrupted; nothing was reported");
+      return ExitCode.SOFTWARE;
+    }
     report(results);
     return results.problems().isEmpty() ? ExitCode.OK : ExitCode.SOFTWARE;
   }
