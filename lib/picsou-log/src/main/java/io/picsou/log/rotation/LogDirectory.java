@@ -97,7 +97,9 @@ public final class LogDirectory {
     Scan scan = new Scan(settings, shared);
     List<ListedFile> others = new ArrayList<>(scan.others());
     listedFiles = others.size();
-    others.sort(Comparator.comparing(Forms::isTemporary));
+    // Temporary files come last, and counter 999 before 1000, because each needs its predecessor.
+    others.sort(
+        Comparator.comparingInt(each -> Forms.isTemporary(each) ? each.name().length() : 0));
     if (template.isEmpty()) {
       template = findTemplate(others);
     }

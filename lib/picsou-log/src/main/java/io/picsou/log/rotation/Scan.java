@@ -25,13 +25,16 @@ final class Scan {
   /** What the current name and each match of the pattern lead to, in the order of the paths. */
   private final Map<Path, ListedFile> files;
 
-  /** A pass can miss a file that is being renamed, but two passes with equal results cannot. */
+  /**
+   * A pass can miss a file that is being renamed, but two passes with equal results cannot. The
+   * first one is kept, because the second confirms its names. After the second has read the names,
+   * a rotation can give the inode of the current file to the next one.
+   */
   Scan(RotationSettings settings, FileView.Shared shared) throws IOException {
     this.settings = settings;
     this.shared = shared;
-    Map<Path, ListedFile> first = pass();
     files = pass();
-    requireUnchanged(first);
+    requireUnchanged(pass());
   }
 
   private Map<Path, ListedFile> pass() throws IOException {

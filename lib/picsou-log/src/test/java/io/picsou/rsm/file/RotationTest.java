@@ -12,6 +12,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.log.FileOffset;
 import io.picsou.log.ReachedEnds;
+import io.picsou.log.rotation.RotationSettings;
 import io.picsou.rsm.file.RotatedLog.Rotator;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -19,6 +20,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +32,31 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RotationTest extends RotationFixture {
   /** The lowest 26 bits of the CRC-32 of the lines "id,state" and "2". */
   private static final long CHECKSUM_OF_FIRST_FILE = 0x11f0bdf;
+
+  /** Logback may delete the old file before it creates the new one, which then gets its inode. */
+  @ParameterizedTest
+  @ValueSource(ints = {1, 2, 3, 4})
+  void aRotationDuringAListingMayReuseTheInodeOfTheCurrentFile(int looksBefore) throws Exception {
+    reader.close();
+    Files.move(log.path, named(".2027-01-09.0"));
+    log.append("2\n");
+    AtomicInteger looks = new AtomicInteger();
+    ObservedFileSystem files =
+        new ObservedFileSystem(
+            () -> {},
+            (file, attributes) -> {
+              if (file.equals(log.path) && looks.incrementAndGet() == looksBefore) {
+                Files.write(named(".2027-01-09.1.gz"), RotatedLog.gzip(Files.readAllBytes(file)));
+                log.touch(Files.writeString(file, "3\n"));
+              }
+            });
+    RotationSettings settings =
+        new RotationSettings(
+            files.wrap(log.path), files.wrap(log.pattern()), Rotator.LOGBACK.names, List.of());
+    reader = open(settings, offset, fields);
+
+    assertThat(read()).containsExactly("id,state", "2", "3");
+  }
 
   @Test
   void theOldFileIsReadUntilTheNewOneHasContent() throws Exception {
