@@ -176,14 +176,22 @@ record Explanations(Site source, Site target, Operator operator) {
                       : "",
                   sourceName());
       case CANNOT_DRAIN ->
-          undrained(
-              observed.target(),
-              observed.forward().areMissingAtTarget()
-                  ? "%s may have received entries that it has not applied, because one of its connectors is not registered. To apply them, register it again with its former settings."
-                      .formatted(targetName())
-                  : "%s. %s may have received entries that it has not applied. Start its workers or restore access to them, and repeat this command."
-                      .formatted(connectors.replaceFirst("\\.$", ""), targetName()));
+          undrained(observed.target(), drainObstacle(observed.forward(), connectors));
     };
+  }
+
+  /** The text is what the command has seen of the connectors. */
+  private String drainObstacle(Connectors forward, String text) {
+    if (forward.areMissingAtTarget()) {
+      return "%s may have received entries that it has not applied, because one of its connectors is not registered. To apply them, register it again with its former settings. If it was never deployed, there are none."
+          .formatted(targetName());
+    }
+    if (forward.atTarget() == Connectors.Presence.BOTH) {
+      return "Cannot drain the topic at %s, because its connectors belong to another link than its copy, as after an interrupted start --replace. The old link's topic may have entries that it has not applied."
+          .formatted(targetName());
+    }
+    return "%s. %s may have received entries that it has not applied. Start its workers or restore access to them, and repeat this command."
+        .formatted(text.replaceFirst("\\.$", ""), targetName());
   }
 
   /**

@@ -165,7 +165,9 @@ final class PromotionPlanner {
     }
     List<Step> steps = new ArrayList<>();
     if (target.role() == Role.STANDBY) {
-      if ((connectors.atTarget() == Presence.UNREACHABLE || connectors.areMissingAtTarget())
+      if ((connectors.atTarget() == Presence.UNREACHABLE
+              || connectors.areMissingAtTarget()
+              || (hasOtherLink() && !canDrain()))
           && !target.isRejoining()
           && !allowIncomplete
           && (target.checkpoint() == null || !target.checkpoint().hasDiverged())) {
@@ -250,7 +252,7 @@ final class PromotionPlanner {
     if (received == 0 || canDrain()) {
       return null;
     }
-    if (connectors.atTarget() == Presence.BOTH && !target.wasFilledBy(connectors.link())) {
+    if (hasOtherLink()) {
       return Refusal.TARGET_OUTDATED;
     }
     return target.checkpoint() != null
@@ -258,6 +260,11 @@ final class PromotionPlanner {
             && received > target.checkpoint().position()
         ? Refusal.UNAPPLIED_ENTRIES
         : null;
+  }
+
+  /** Returns whether the target's connectors belong to another link than its copy. */
+  private boolean hasOtherLink() {
+    return connectors.atTarget() == Presence.BOTH && !target.wasFilledBy(connectors.link());
   }
 
   /** Returns whether the source is known to be restored or wiped since the target's checkpoint. */

@@ -280,7 +280,11 @@ class FailoverCommandIT {
     mirror.workers("a").kill();
     a.kill(0);
 
-    assertThat(operator.connect(0, "failover", "b", "--lost")).contains("Clients may write");
+    assertThat(operator.connect(1, "failover", "b", "--lost"))
+        .contains("another link", "--skip drain")
+        .doesNotContain("Fenced");
+    assertThat(operator.connect(0, "failover", "b", "--lost", "--skip=drain"))
+        .contains("Clients may write");
   }
 
   @ParameterizedTest

@@ -185,10 +185,14 @@ final class ConnectorReplication implements Replication {
     workers.refuseTakenResources(direction);
     workers.validate(direction);
     if (reader == Step.Side.TARGET) {
-      new StandbyCheck(direction, session::etcd)
-          .exposure()
-          .ifPresent(
-              leak -> session.say("warning: The switch will not reverse replication: " + leak));
+      Optional<String> leak;
+      try {
+        leak = new StandbyCheck(direction, session::etcd).exposure();
+      } catch (RsmException e) {
+        leak = Optional.of(e.getMessage()); // Even a proven leak would not prevent the switch.
+      }
+      leak.ifPresent(
+          text -> session.say("warning: The switch will not reverse replication: " + text));
     }
     if (reader == Step.Side.TARGET
         && session.mayChange()
