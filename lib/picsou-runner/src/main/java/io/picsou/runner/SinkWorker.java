@@ -80,6 +80,9 @@ final class SinkWorker extends Worker {
             .values()
             .forEach(
                 each -> each.topic().logSource().ifPresent(source -> identifyLog(link, source)));
+        if (!subscriptions.values().stream().allMatch(each -> each.topic().isRepeatable())) {
+          link.forgoReadingAgain();
+        }
       }
       lastCommit = System.nanoTime();
       serve();

@@ -302,13 +302,18 @@ final class Topic {
     return isLog() ? Optional.ofNullable(source) : Optional.empty();
   }
 
+  /** Returns whether discarded records can be read again. */
+  boolean isRepeatable() {
+    return source != null && source.isRepeatable();
+  }
+
   /**
    * Starts a replay of discarded records.
    *
    * @throws ConnectException if that is impossible
    */
   Replay replay(long offset) {
-    if (source == null || !source.isRepeatable()) {
+    if (!isRepeatable()) {
       throw new ConnectException(
           ("topic %s: a sink needs offset %s again, which is confirmed and gone. Its source cannot"
                   + " read it again either. If the sink's target was emptied, remove the offsets"

@@ -94,6 +94,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
   private volatile Sender sender;
   private volatile boolean stopped;
   private volatile boolean hasEnded;
+  private boolean mayReadAgain = true;
 
   /** Called by the worker. */
   public PicsouSinkTask() {
@@ -135,6 +136,11 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
   @Override
   public void identifyLog(String fingerprint) {
     continuity.identify(LogFingerprint.parse(fingerprint));
+  }
+
+  @Override
+  public void forgoReadingAgain() {
+    mayReadAgain = false;
   }
 
   @Override
@@ -286,12 +292,12 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
     }
   }
 
-  private void begin(long after) {
+  private void begin(long after) throws InterruptedException {
     head = new PartitionCursor(consumer, after + 1, 0);
     connect(after);
   }
 
-  private void connect(long after) {
+  private void connect(long after) throws InterruptedException {
     LOG.info("link {}: sending entries after sequence {}", link.link().id(), after);
     log.startAfter(after);
 
@@ -304,6 +310,8 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
     sender = opened;
     if (stopped) {
       closeDestination();
+    } else if (!mayReadAgain) {
+      opened.forgoReadingAgain();
     }
   }
 
@@ -380,7 +388,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
   }
 
   /** The entries in memory must be QUACKed first, because the topic may have lost them too. */
-  private void reopenAfter(Gap gap) {
+  private void reopenAfter(Gap gap) throws InterruptedException {
     LOG.warn(
         "{} continues with entry {} instead of {}. The receivers need the entries in between from another replica",
         gap.partition(),

@@ -46,6 +46,9 @@ interface Sender extends AutoCloseable {
 
   void historyGone(long sequence, long... starts) throws InterruptedException;
 
+  /** See {@link SenderEndpoint#forgoReadingAgain}. */
+  default void forgoReadingAgain() throws InterruptedException {}
+
   /** Returns the reason if the receivers refuse the log, or else null. */
   default String logRefusal() {
     return null;
@@ -89,6 +92,11 @@ interface Sender extends AutoCloseable {
       @Override
       public void identifyLog(LogFingerprint fingerprint) {
         endpoint.identifyLog(fingerprint);
+      }
+
+      @Override
+      public void forgoReadingAgain() throws InterruptedException {
+        endpoint.forgoReadingAgain();
       }
 
       @Override

@@ -32,6 +32,7 @@ class AnotherLogIT {
 
   @TempDir private Path directory;
   private Map<String, String> copySettings = Map.of();
+  private Map<String, String> linkSettings = Map.of();
 
   @BeforeEach
   void copyBothLogs() throws IOException {
@@ -134,6 +135,46 @@ class AnotherLogIT {
     }
   }
 
+  /** Without retention, the sender must read the end of the copy from its log again. */
+  @ParameterizedTest
+  @CsvSource({"0, lost", "0, other", "1000000, lost", "1000000, other"})
+  void aReceiverThatConnectsLateContinuesOnlyItsOwnLog(String retention, String line)
+      throws IOException {
+    String receivers = "0@127.0.0.1:%s,1@127.0.0.1:%s".formatted(port, LocalPorts.next());
+    linkSettings =
+        Map.of(
+            "picsou.receiving.replicas", receivers,
+            "picsou.retention.bytes", retention,
+            "picsou.connect.timeout.ms", "1000");
+    Path log = directory.resolve("restored");
+    String beginning = "shared\n".repeat(2_000);
+    Files.writeString(log, beginning + "lost\n".repeat(100));
+    try (Pipeline late = receiver("late", 1)) {
+      sendWithoutOffsets(sender ->
+          await()
+              .atMost(TIMEOUT)
+              .until(() -> late.transferredEntries() == 2_100 && late.drained()));
+    }
+    Files.writeString(log, beginning + (line + "\n").repeat(200));
+
+    try (Pipeline first = receiver("first", 0)) {
+      sendWithoutOffsets(sender -> {
+        await()
+            .atMost(TIMEOUT)
+            .until(() -> first.transferredEntries() == 2_200 && sender.drained());
+        try (Pipeline late = receiver("late", 1)) {
+          await()
+              .atMost(TIMEOUT)
+              .until(() -> late.transferredEntries() == 100 || !late.failures().isEmpty());
+          assertThat(late.failures()).hasSize(line.equals("lost") ? 0 : 1);
+        }
+      });
+    }
+
+    assertThat(directory.resolve("late.copy"))
+        .hasContent(beginning + "lost\n".repeat(line.equals("lost") ? 200 : 100));
+  }
+
   private void sendWithoutOffsets(Consumer<Pipeline> test) throws IOException {
     Files.deleteIfExists(directory.resolve("restored.sender"));
     try (Pipeline sender = sender("restored")) {
@@ -168,11 +209,19 @@ class AnotherLogIT {
   }
 
   private Pipeline receiver(String log) {
+    return receiver(log, 0);
+  }
+
+  private Pipeline receiver(String log, int replica) {
     Map<String, String> copy = new HashMap<>(file(log + ".copy"));
     copy.putAll(copySettings);
     return start(
         log + ".receiver",
-        connector("receiver", "PicsouSource", link(), Map.of("topic", "b")),
+        connector(
+            "receiver",
+            "PicsouSource",
+            link(),
+            Map.of("topic", "b", "picsou.replica.id", "" + replica)),
         connector("writer", "FileSink", copy, Map.of("topics", "b")));
   }
 
@@ -192,13 +241,17 @@ class AnotherLogIT {
   }
 
   private Map<String, String> link() {
-    return Map.of(
-        "picsou.link.id", "link",
-        "picsou.replica.id", "0",
-        "picsou.sending.cluster", "a",
-        "picsou.sending.replicas", "0",
-        "picsou.receiving.cluster", "b",
-        "picsou.receiving.replicas", "0@127.0.0.1:" + port);
+    Map<String, String> link =
+        new HashMap<>(
+            Map.of(
+                "picsou.link.id", "link",
+                "picsou.replica.id", "0",
+                "picsou.sending.cluster", "a",
+                "picsou.sending.replicas", "0",
+                "picsou.receiving.cluster", "b",
+                "picsou.receiving.replicas", "0@127.0.0.1:" + port));
+    link.putAll(linkSettings);
+    return link;
   }
 
   private static ConnectorFile connector(

@@ -28,6 +28,9 @@ public interface LinkTask {
    */
   default void identifyLog(String fingerprint) {}
 
+  /** Tells a sender, before the first {@code put}, that it cannot read confirmed records again. */
+  default void forgoReadingAgain() {}
+
   /**
    * Tells a receiver which log it has delivered before its start. Call this before the task starts.
    *

@@ -34,6 +34,14 @@ public interface SenderProtocol extends Protocol {
    */
   long historyWanted();
 
+  /**
+   * Returns an offered entry if it is still in memory, and otherwise null. Only the Picsou strategy
+   * returns any.
+   */
+  default Frame held(long sequence) {
+    return null;
+  }
+
   /** Supplies entries that {@link #historyWanted} asked for. Other entries are ignored. */
   void history(Frame run, long nowNanos);
 

@@ -93,6 +93,7 @@ public record EndpointIdentity(Link link, Peer self, EndpointOptions options, lo
         .setZstd(offersCompression())
         .setCompact(offersCompression())
         .setConfirmsEnd(self.side() == Side.RECEIVING)
+        .setApprovesTails(self.side() == Side.SENDING)
         .build();
   }
 

@@ -5,6 +5,7 @@ import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.transport.Wire;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.function.Predicate;
 
 /**
@@ -58,8 +59,9 @@ public final class DeclaredEnds {
    * Compares the copy with the declarations, and answers the senders for which that has changed.
    *
    * @param copy the fingerprint of the log that the receiver delivers
+   * @param isApprovedBy selects the senders whose log does not contradict the end of the copy
    */
-  public void update(long durable, LogFingerprint copy) {
+  public void update(long durable, LogFingerprint copy, IntPredicate isApprovedBy) {
     if (declared.isEmpty()) {
       incomplete = UNDECLARED;
       return;
@@ -69,7 +71,7 @@ public final class DeclaredEnds {
           Wire.LogEnd.newBuilder()
               .setLast(end.last())
               .setDurable(durable)
-              .setConfirmed(isCopied(end, durable, copy))
+              .setConfirmed(isApprovedBy.test(sender) && isCopied(end, durable, copy))
               .build();
       if (!answer.equals(answered.get(sender)) && answers.send(sender, answer)) {
         answered.put(sender, answer);
@@ -78,7 +80,8 @@ public final class DeclaredEnds {
     if (isQuorum(end -> !hasGaps && end.last() > durable)) {
       incomplete =
           "the senders' log continues after entry %s, at which the copy ends".formatted(durable);
-    } else if (isQuorum(end -> isCopied(end, durable, copy))) {
+    } else if (senders.stakeOf(isApprovedBy) >= senders.honestStake()
+        && isQuorum(end -> isCopied(end, durable, copy))) {
       incomplete = null;
     } else if (isQuorum(end -> true)) {
       incomplete =

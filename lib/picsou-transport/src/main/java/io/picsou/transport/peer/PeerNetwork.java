@@ -103,10 +103,11 @@ public final class PeerNetwork {
 
   private final CopyTails copyTails;
 
-  /** Only a receiver uses these two. */
+  /** Only a receiver uses these three. */
   private final DeliveredTail deliveredTail = new DeliveredTail();
 
   private final DeclaredEnds declaredEnds;
+  private final TailApprovals tailApprovals;
 
   private ConnectionAcceptor acceptor;
 
@@ -147,7 +148,11 @@ public final class PeerNetwork {
             identity.link().sending(),
             identity.options().strategy() == Strategy.OST,
             this::answerEnd);
-    this.copyTails = new CopyTails(identity.link());
+    this.copyTails =
+        new CopyTails(
+            identity.link(),
+            (id, entry) -> remotes.get(Peer.receiver(id)).sendTailDifference(entry));
+    this.tailApprovals = new TailApprovals(identity.link().sending());
     this.driver = driver;
     this.listener = listener;
     OutboxPool pool = new OutboxPool(identity.options().link().sendWindowBytes());
@@ -246,6 +251,10 @@ public final class PeerNetwork {
       copyTails.onConnected(remote.peer().replica(), hello);
     } else if (remote.peer().side() == Side.SENDING) {
       declaredEnds.onConnected(remote.peer().replica());
+      if (!hello.getApprovesTails()) {
+        // A sender of release 1.9.0 compares nothing.
+        tailApprovals.onVerdict(remote.peer().replica(), 0);
+      }
     }
     listener.greeted(HandshakeValidator.peer(hello), hello.getVouches());
   }
@@ -267,6 +276,7 @@ public final class PeerNetwork {
     if (admission.required().length() > 0 || deliveredTail.continuesCopy()) {
       LogTail tail = deliveredTail.get();
       hello.setTailFirst(tail.first()).addAllTail(tail.checksums());
+      hello.setAwaitsTailApproval(tailApprovals.isWaiting());
     }
     return admission.withFingerprint(Wire.Batch.newBuilder().setHello(hello).build());
   }
@@ -277,6 +287,10 @@ public final class PeerNetwork {
 
   public DeliveredTail deliveredTail() {
     return deliveredTail;
+  }
+
+  public TailApprovals tailApprovals() {
+    return tailApprovals;
   }
 
   public EndDeclaration ownEnd() {
@@ -370,6 +384,9 @@ public final class PeerNetwork {
         compression.count(batch.bytes(), batch.wireBytes());
       }
       handle(remote.peer(), batch.content(), nowNanos);
+      if (batch.tailDifference() != null && remote.peer().side() == Side.SENDING) {
+        tailApprovals.onVerdict(remote.peer().replica(), batch.tailDifference());
+      }
       if (batch.logEnd() != null) {
         onLogEnd(remote.peer(), batch.logEnd());
       }

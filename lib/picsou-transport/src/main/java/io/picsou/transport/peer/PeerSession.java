@@ -47,6 +47,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
    *
    * @param fingerprint the fingerprint that it announces
    * @param logEnd the end of a log that it declares or answers, or null
+   * @param tailDifference the sender's verdict on the tail of the receiver's copy, or null
    * @param bytes its size after decompression, which counts against the inbound budget
    * @param wireBytes its size on the wire
    * @param readAhead whether the next batch has already been requested
@@ -56,6 +57,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
       boolean ping,
       LogFingerprint fingerprint,
       Wire.LogEnd logEnd,
+      Long tailDifference,
       int bytes,
       int wireBytes,
       boolean readAhead) {
@@ -185,7 +187,9 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
     if (!closed) {
       BatchCodec.Decoded corrupt = BatchCodec.Decoded.corrupt(problem);
       owner.received(
-          this, new Inbound(corrupt, false, LogFingerprint.UNKNOWN, null, 0, 0, true), nowNanos);
+          this,
+          new Inbound(corrupt, false, LogFingerprint.UNKNOWN, null, null, 0, 0, true),
+          nowNanos);
       abort(Status.DATA_LOSS.withDescription(problem), nowNanos);
     }
   }
@@ -207,6 +211,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
             batch.getPing(),
             LogFingerprint.fromBytes(batch.getFingerprint().asReadOnlyByteBuffer()),
             batch.hasLogEnd() ? batch.getLogEnd() : null,
+            batch.hasTailDifference() ? batch.getTailDifference() : null,
             bytes,
             wireBytes,
             readAhead);

@@ -121,6 +121,13 @@ public final class RemotePeer {
     }
   }
 
+  /** Tells a connected receiver where the sender's log contradicts its tail, or 0. */
+  void sendTailDifference(long entry) {
+    if (session != null) {
+      session.send(Wire.Batch.newBuilder().setTailDifference(entry).build());
+    }
+  }
+
   boolean confirmsEnd() {
     return confirmsEnd;
   }

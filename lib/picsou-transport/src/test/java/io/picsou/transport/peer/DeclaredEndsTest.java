@@ -52,7 +52,7 @@ class DeclaredEndsTest {
       }
       int durable = random.nextInt(MAX_END);
 
-      ends.update(durable, LogFingerprint.UNKNOWN);
+      ends.update(durable, LogFingerprint.UNKNOWN, any -> true);
 
       long reached = latest.values().stream().filter(each -> each <= durable).count();
       assertThat(ends.incomplete() == null).as("step %d", step).isEqualTo(reached >= 2);

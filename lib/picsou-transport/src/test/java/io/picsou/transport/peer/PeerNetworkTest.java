@@ -283,6 +283,7 @@ class PeerNetworkTest {
   private static PeerSession.Inbound inbound(Message message) {
     BatchCodec.Decoded content =
         new BatchCodec.Decoded(EPOCHS, List.of(message), 0, null, List.of(), 0);
-    return new PeerSession.Inbound(content, false, LogFingerprint.UNKNOWN, null, 10, 10, false);
+    return new PeerSession.Inbound(
+        content, false, LogFingerprint.UNKNOWN, null, null, 10, 10, false);
   }
 }
