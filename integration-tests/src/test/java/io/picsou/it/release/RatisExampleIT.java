@@ -113,7 +113,14 @@ class RatisExampleIT {
         worker.rest().put(settings.get("name"), settings);
       }
 
-      injectFaults(worker::kill, worker::restart);
+      injectFaults(
+          worker::kill,
+          () -> {
+            worker.restart();
+            // The worker may first wait a minute for a transaction that the kill has left open. The
+            // receivers may then wait another one before they skip the purged entries.
+            worker.rest().awaitRunning("a0-send");
+          });
     }
   }
 
