@@ -111,7 +111,7 @@ public final class LogCopy implements AutoCloseable {
             offset)) {
       applier = target == null ? null : EtcdApplier.open(target, log);
       if (source.heartbeatInterval().isPresent()) {
-        reader.startHeartbeats();
+        reader.startHeartbeats(true);
       }
       carry(reader, applier, places);
     } catch (InterruptedException | RuntimeException | Error e) {

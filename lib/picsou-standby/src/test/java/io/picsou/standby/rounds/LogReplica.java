@@ -64,7 +64,7 @@ final class LogReplica implements Instance {
     try (EtcdLogReader reader =
         EtcdLogReader.open(source, EtcdReaderOptions.of(log), topic.offset())) {
       if (source.provesHistory()) {
-        reader.startHeartbeats(); // They carry the anchors.
+        reader.startHeartbeats(true); // They carry the anchors.
       }
       while (!stop) {
         Frame frame = reader.read(1 << 20, TICK);

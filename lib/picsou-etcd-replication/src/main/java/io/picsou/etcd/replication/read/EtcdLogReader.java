@@ -149,9 +149,14 @@ public final class EtcdLogReader implements CommittedLogReader {
     named.requireBegunLog(revision);
   }
 
-  /** Writes heartbeats until the reader is closed. The log must have a name. */
-  public void startHeartbeats() {
-    named.startHeartbeats(() -> verification.isExpired() ? 0 : lastRevision);
+  /**
+   * Writes heartbeats and the digests of the history until the reader is closed. The log must have
+   * a name.
+   *
+   * @param isOnByDefault false to write no heartbeats unless their interval is set
+   */
+  public void startHeartbeats(boolean isOnByDefault) {
+    named.startHeartbeats(isOnByDefault, () -> verification.isExpired() ? 0 : lastRevision);
   }
 
   /**

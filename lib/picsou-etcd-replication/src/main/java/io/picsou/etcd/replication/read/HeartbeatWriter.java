@@ -47,6 +47,11 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
   /** Whether heartbeats are frequent enough that anchors need no revisions of their own. */
   private boolean carriesAnchors;
 
+  private boolean writesHeartbeats;
+
+  /** Whether this writer has last published that its cluster is a standby. */
+  private boolean wasStandby;
+
   /**
    * Creates a writer without contacting etcd.
    *
@@ -57,6 +62,7 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
   HeartbeatWriter(
       EtcdConfig config,
       String log,
+      boolean isOnByDefault,
       LongSupplier verifiedRevision,
       LongSupplier clockMillis,
       Supplier<AnchorWriter> anchors) {
@@ -66,7 +72,7 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
     this.intervalMillis =
         config
             .heartbeatInterval()
-            .orElse(config.snapshotsEnabled() ? DEFAULT_INTERVAL : Duration.ZERO)
+            .orElse(isOnByDefault && config.snapshotsEnabled() ? DEFAULT_INTERVAL : Duration.ZERO)
             .toMillis();
     this.needsLeases = config.heartbeatInterval().isEmpty();
     this.verifiedRevision = verifiedRevision;
@@ -85,6 +91,10 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
     }
     long anchorPeriod = now / DEFAULT_INTERVAL.toMillis();
     if (!carriesAnchors && anchorPeriod != anchoredPeriod) {
+      if (!writesHeartbeats && isStandby(etcd) != wasStandby) {
+        // Only a heartbeat tells the next standby that it is the end of a chain.
+        write(etcd, etcd.get("reading the last heartbeat", keys.heartbeat(), 0), Heartbeat.OFF);
+      }
       TxnRequest anchor = nextAnchor(etcd);
       if (anchor != null) {
         etcd.call("writing the digest of the history", anchor);
@@ -109,6 +119,7 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
     KeyValue last = Requests.firstKey(response);
     Long lastMillis = StoredNumber.decode(last.getValue());
     boolean isOn = isOn(etcd);
+    writesHeartbeats = isOn;
     carriesAnchors = isOn && intervalMillis <= DEFAULT_INTERVAL.toMillis();
     if (isOn) {
       if (lastMillis == null || period(lastMillis) != period(now)) {
@@ -149,6 +160,7 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
     // again.
     ByteString ttls = etcd.get("reading the TTLs of leases", keys.ttls(), 0).getValue();
     ByteString time = millis == Heartbeat.OFF ? null : StoredNumber.encode(millis);
+    boolean isStandby = isStandby(etcd);
     TxnRequest.Builder request =
         TxnRequest.newBuilder()
             .addCompare(Requests.writtenAt(keys.heartbeat(), last.getModRevision()))
@@ -156,11 +168,12 @@ final class HeartbeatWriter implements PeriodicRequest.Job {
             .addSuccess(
                 Requests.put(
                     keys.ttls(),
-                    SourceMetadataPublisher.withTable(
-                        ttls, Heartbeat.encode(millis, isStandby(etcd)))));
+                    SourceMetadataPublisher.withTable(ttls, Heartbeat.encode(millis, isStandby))));
     if (anchor != null) {
       request.addSuccess(Requests.nested(anchor.toBuilder()));
     }
-    return etcd.call("writing a heartbeat", request.build()).getSucceeded();
+    boolean isWritten = etcd.call("writing a heartbeat", request.build()).getSucceeded();
+    wasStandby = isWritten ? isStandby : wasStandby;
+    return isWritten;
   }
 }

@@ -151,7 +151,7 @@ final class NamedLog implements AutoCloseable {
   }
 
   /** The supplier returns the last revision that is known to continue the log, or 0. */
-  void startHeartbeats(LongSupplier verifiedRevision) {
+  void startHeartbeats(boolean isOnByDefault, LongSupplier verifiedRevision) {
     heartbeats =
         PeriodicRequest.start(
             config,
@@ -160,7 +160,12 @@ final class NamedLog implements AutoCloseable {
                     + " writes heartbeats. Allow writes to %s, or set %s=0")
                 .formatted(name, config.appliedPrefix(), EtcdConfig.HEARTBEAT_INTERVAL),
             new HeartbeatWriter(
-                config, name, verifiedRevision, System::currentTimeMillis, this::anchors));
+                config,
+                name,
+                isOnByDefault,
+                verifiedRevision,
+                System::currentTimeMillis,
+                this::anchors));
   }
 
   void disablePacing() {
