@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.picsou.core.protocol.Side;
 import io.picsou.transport.config.LinkKeys;
 import io.picsou.transport.endpoint.LinkConfig;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import net.jqwik.api.ForAll;
@@ -15,6 +17,7 @@ import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigException;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -103,7 +106,8 @@ class LinkSecurityTest {
   }
 
   @Test
-  void aValueThatIsNoSecretIsRefusedWithoutShowingIt() {
+  void aValueThatIsNoSecretIsRefusedWithoutShowingIt(@TempDir Path directory) throws Exception {
+    TlsFiles issued = new TestCertificates(directory, "authority").of("a", 0);
     String certificate = SECRET.substring(SECRET.indexOf("-----BEGIN CERTIFICATE"));
     String other = TestCertificates.secret();
     String otherKey = other.substring(0, other.indexOf("-----BEGIN CERTIFICATE"));
@@ -114,6 +118,8 @@ class LinkSecurityTest {
             "is incomplete",
             otherKey + certificate,
             "is incomplete",
+            Files.readString(issued.key()) + Files.readString(issued.certificate()),
+            "that an authority has issued",
             other + certificate,
             "has several certificates")
         .forEach((value, problem) -> {

@@ -4,6 +4,7 @@ import io.picsou.common.tls.StoreSettings;
 import io.picsou.common.tls.TlsLoader;
 import io.picsou.transport.TlsFiles;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigException;
@@ -75,10 +76,14 @@ public final class TlsSettings {
     StoreSettings stores = StoreSettings.ofSecret(LinkKeys.PREFIX, secret);
     String problem;
     try {
-      if (new TlsLoader(stores, null, null, null).own().chain().length == 1) {
+      X509Certificate[] chain = new TlsLoader(stores, null, null, null).own().chain();
+      if (chain.length > 1) {
+        problem = "has several certificates";
+      } else if (!chain[0].getIssuerX500Principal().equals(chain[0].getSubjectX500Principal())) {
+        problem = "has a certificate that an authority has issued";
+      } else {
         return stores;
       }
-      problem = "has several certificates";
     } catch (ConfigException e) {
       // The loader's advice is about files and stores.
       problem =
