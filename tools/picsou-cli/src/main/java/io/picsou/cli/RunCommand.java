@@ -10,13 +10,16 @@ import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.runner.Pipeline;
 import io.picsou.runner.PipelineOptions;
 import io.picsou.runner.StatisticsFile;
+import io.picsou.standby.pair.model.Secrets;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import javax.management.JMException;
 import javax.management.JMRuntimeException;
@@ -153,7 +156,7 @@ final class RunCommand implements Callable<Integer> {
     List<String> problems = new ArrayList<>();
     for (Path file : files) {
       try {
-        read.add(ConnectorFile.readPropertiesOrJson(file));
+        read.add(resolved(ConnectorFile.readPropertiesOrJson(file)));
         SettingWarnings.print(file, spec.commandLine().getErr());
       } catch (InvalidConfigurationException e) {
         problems.add(e.getMessage());
@@ -163,6 +166,17 @@ final class RunCommand implements Callable<Integer> {
       throw new InvalidConfigurationException(problems);
     }
     return read;
+  }
+
+  /** Replaces references to Kafka's own config providers, as a worker would. */
+  private static ConnectorFile resolved(ConnectorFile file) {
+    Map<String, String> settings = new HashMap<>(file.settings());
+    settings.replaceAll((name, value) ->
+        Secrets.resolve(
+            file.origin() + ": " + name,
+            value,
+            "picsou run has the providers env, file and directory"));
+    return new ConnectorFile(file.origin(), settings);
   }
 
   private void waitFor(Pipeline pipeline, Interruption interruption) throws InterruptedException {

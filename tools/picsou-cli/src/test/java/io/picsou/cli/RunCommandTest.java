@@ -56,6 +56,21 @@ class RunCommandTest {
   }
 
   @Test
+  void referencesToConfigProvidersAreResolved() throws IOException {
+    FakeConnectors.probe("source").limit = 3;
+    Path values = file("values", "topic=t");
+    String reference = "topics=${file:" + values + ":%s}";
+    Path missing =
+        file("missing", "name=sink", "connector.class=" + SINK, reference.formatted("x"));
+    Path sink = file("sink", "name=sink", "connector.class=" + SINK, reference.formatted("topic"));
+
+    assertThat(run(source(), missing)).isEqualTo(2);
+    assertThat(err.toString()).contains("topics: the config provider has no value");
+    assertThat(run(source(), sink, "--until-idle=0.2")).isZero();
+    assertThat(FakeConnectors.probe("sink").values).hasSize(3);
+  }
+
+  @Test
   void runsUntilIdleAndWritesStatistics() throws IOException {
     FakeConnectors.probe("source").limit = 100;
     Path statistics = directory.resolve("stats.json");
