@@ -27,7 +27,7 @@ import java.util.Optional;
  */
 final class FollowedFile implements OpenFile {
   private static final String REMEDY =
-      "Put the original back and restart the task. Do not reset the offsets. To replicate the new content, give it another rsm.id, topic and target";
+      "Put the original back and restart the task. Do not reset the offsets. To follow a rotated text log, set file.rotated.pattern. To replicate the new content, give it another rsm.id, topic and target";
 
   private final Path path;
   private final FileFormat format;

@@ -89,7 +89,9 @@ record Lifecycle(ConnectorRole role, LinkState state, Journal journal) {
     if (journal.has(RESUME, role)) {
       return after(RESUME).awaitTasks();
     }
-    if (!found.tasks().isEmpty() && mustMove(found, move)) {
+    // New settings replace failed tasks too, but only a stop removes their status for certain.
+    boolean replacesFailed = journal.has(CONFIGURE, role) && !found.failures().isEmpty();
+    if (!found.tasks().isEmpty() && (replacesFailed || mustMove(found, move))) {
       return stop().or(() -> once(RESUME));
     }
     if (found.isStopped()) {
