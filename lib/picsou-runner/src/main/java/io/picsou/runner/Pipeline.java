@@ -44,6 +44,7 @@ public final class Pipeline implements AutoCloseable {
   private static final Logger log = LoggerFactory.getLogger(Pipeline.class);
 
   private final PipelineOptions options;
+  private long acknowledged;
   private final OffsetsFile offsets;
   private final Map<String, Topic> topics = new TreeMap<>();
   private final List<Connector> connectors = new ArrayList<>();
@@ -228,9 +229,16 @@ public final class Pipeline implements AutoCloseable {
     return failures.size() + topics.values().stream().mapToLong(Topic::activity).sum();
   }
 
-  /** Returns whether a link makes progress that {@link #activity} does not show yet. */
+  /**
+   * Returns whether a link makes progress that {@link #activity} does not show yet. That includes
+   * acknowledgments within a record since the previous call, so only one thread may call this.
+   */
   public boolean isLinkProgressing() {
-    return links.values().stream().anyMatch(LinkTask::isProgressing);
+    long before = acknowledged;
+    acknowledged = links.values().stream().mapToLong(LinkTask::acknowledged).sum();
+    // The heartbeats of a drained link are acknowledged too.
+    return (acknowledged != before && !drained())
+        || links.values().stream().anyMatch(LinkTask::isProgressing);
   }
 
   /**

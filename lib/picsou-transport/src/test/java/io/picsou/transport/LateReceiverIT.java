@@ -134,13 +134,17 @@ class LateReceiverIT {
     awaitCopy();
   }
 
+  /** A batch of a fixed size may have been written again with other content. */
   @Test
-  void anOrdinaryRestartOfBothEndsReadsNothingAgain() throws InterruptedException {
+  void aSenderThatResumesExactlyAtTheEndOfTheCopyComparesItToo() throws InterruptedException {
     start(COPIED, COPIED);
-    assertThat(sender.offer(LOG.slice(COPIED + 1, LAST), Loopback.WAIT)).isTrue();
+    assertThat(sender.offer(RESTORED.slice(COPIED + 1, LAST), Loopback.WAIT)).isTrue();
+    awaitHistoryWanted(COPIED - 15);
+    assertThat(sender.isWantedForTail(COPIED - 15)).isTrue();
+    sender.history(RESTORED.slice(COPIED - 15, COPIED));
 
-    assertThat(receiver.poll(Loopback.WAIT).first()).isEqualTo(COPIED + 1);
-    assertThat(sender.historyWanted()).isZero();
+    Loopback.await().until(() -> "in entry 2485".equals(receiver.copyDifference()));
+    assertThat(receiver.poll(Duration.ZERO)).isNull();
   }
 
   /** Its sink compares the repeated entries, and the sender may need room in its window first. */

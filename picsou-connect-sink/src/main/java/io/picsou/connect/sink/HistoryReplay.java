@@ -206,7 +206,11 @@ final class HistoryReplay {
     if (cursors.remove(cursor)) {
       cursor.resume();
     } else {
-      LOG.info("A receiver lacks entries from {} on; reading the topic again from there", wanted);
+      LOG.info(
+          sender.isWantedForTail(wanted)
+              ? "Reading the topic again from entry {}, to compare it with the end of a copy"
+              : "A receiver lacks entries from {} on; reading the topic again from there",
+          wanted);
       cursor = new PartitionCursor(consumer, wanted, 0);
       cursor.rewind();
     }
@@ -246,6 +250,12 @@ final class HistoryReplay {
       return;
     }
     cursor.endBatch();
+    if (sender.isWantedForTail(cursor.next())
+        && (cursor.gap().isPresent() || cursor.hasSeenEnd())) {
+      sender.historyGone(cursor.next());
+      returnToHead(nowNanos);
+      return;
+    }
     boolean isSpent =
         readBytes >= READ_BUDGET_BYTES || nowNanos - startedNanos >= TIMEOUT.toNanos();
     boolean hasAnswer =

@@ -139,6 +139,12 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
   }
 
   @Override
+  public long acknowledged() {
+    Sender current = sender;
+    return current == null ? 0 : current.quacked();
+  }
+
+  @Override
   public void forgoReadingAgain() {
     mayReadAgain = false;
   }

@@ -46,6 +46,11 @@ interface Sender extends AutoCloseable {
 
   void historyGone(long sequence, long... starts) throws InterruptedException;
 
+  /** See {@link SenderEndpoint#isWantedForTail}. */
+  default boolean isWantedForTail(long sequence) {
+    return false;
+  }
+
   /** See {@link SenderEndpoint#forgoReadingAgain}. */
   default void forgoReadingAgain() throws InterruptedException {}
 
@@ -97,6 +102,11 @@ interface Sender extends AutoCloseable {
       @Override
       public void forgoReadingAgain() throws InterruptedException {
         endpoint.forgoReadingAgain();
+      }
+
+      @Override
+      public boolean isWantedForTail(long sequence) {
+        return endpoint.isWantedForTail(sequence);
       }
 
       @Override

@@ -141,8 +141,9 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
     if (current == null) {
       return null;
     }
-    return current.hasMetSender()
-        ? current.waitReason()
+    String reason = current.waitReason();
+    return reason != null || current.hasMetSender()
+        ? reason
         : "no sender of link " + link.link().id() + " has connected yet";
   }
 

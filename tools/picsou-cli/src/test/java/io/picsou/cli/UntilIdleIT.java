@@ -38,6 +38,7 @@ class UntilIdleIT {
   private String senders = "0";
   private int giveUpSeconds = 10;
   private int receiverCount = 3;
+  private int bytesPerSecond;
 
   @Test
   void aReceiverThatStartsBeforeTheOthersDoesNotEndWithAnEmptyCopy() throws IOException {
@@ -151,6 +152,18 @@ class UntilIdleIT {
     }
   }
 
+  @Test
+  void acknowledgmentsWithinALargeBlockAreProgress() throws IOException {
+    Files.writeString(directory.resolve("a.txt"), ("x".repeat(999) + "\n").repeat(700));
+    receiverCount = 1;
+    giveUpSeconds = 5;
+    bytesPerSecond = 33_000;
+
+    runBoth();
+
+    assertThat(directory.resolve("b.txt")).hasSameBinaryContentAs(directory.resolve("a.txt"));
+  }
+
   private void runBoth() {
     CompletableFuture<String> receiver = CompletableFuture.supplyAsync(() -> runReceiver(0));
     run(0, reader(), sender(), "a.offsets");
@@ -234,6 +247,8 @@ class UntilIdleIT {
         Map.entry("picsou.sending.cluster", "a"),
         Map.entry("picsou.sending.replicas", senders),
         Map.entry("picsou.sending.r", "0"),
+        Map.entry("picsou.bandwidth.limit.bytes.per.second", Integer.toString(bytesPerSecond)),
+        Map.entry("picsou.compression", bytesPerSecond > 0 ? "none" : "zstd"),
         Map.entry("picsou.receiving.cluster", "b"),
         Map.entry("picsou.receiving.replicas", receivers));
   }

@@ -11,6 +11,14 @@ public interface LinkTask {
   boolean isProgressing();
 
   /**
+   * Returns a sender's last acknowledged entry, which may be in the middle of a record. Any thread
+   * may call this.
+   */
+  default long acknowledged() {
+    return 0;
+  }
+
+  /**
    * Lets a sender declare that its log ends with the confirmed records, or withdraw that. Call it
    * regularly, from any thread.
    */

@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
  * has just started also waits for the sender's {@link TailApprovals approval}.
  *
  * <p>The sender compares a tail when it reaches those entries, or at once if it still holds them.
- * If it does not even hold the next entry, it reads the tail again. It approves a tail that it
- * cannot compare, so that a trimmed log stops no link.
+ * Otherwise it reads the tail again. It approves a tail that it cannot compare, so that a trimmed
+ * log stops no link.
  *
  * <p>Only the driver thread may use this class, unless a method says otherwise.
  */
@@ -114,8 +114,7 @@ public final class CopyTails {
       }
     }
     if (last <= core.offered()) {
-      boolean lacksNextEntry = last < core.offered() && core.held(last + 1) == null;
-      copy.needsHistory = mayReadAgain && copy.awaitsApproval && lacksNextEntry;
+      copy.needsHistory = mayReadAgain && copy.awaitsApproval;
       if (!copy.needsHistory) {
         copy.giveUp();
       }
