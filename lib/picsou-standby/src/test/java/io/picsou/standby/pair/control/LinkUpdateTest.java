@@ -39,12 +39,16 @@ class LinkUpdateTest {
 
   private final LinkModel model = new LinkModel(FILE);
 
-  private LinkUpdate plan(String edits) throws InterruptedException {
+  private static PairLink edited(String edits) {
     Map<String, String> file = new HashMap<>(FILE);
     for (String edit : edits.split(" ", -1)) {
       file.put(edit.substring(0, edit.indexOf('=')), edit.substring(edit.indexOf('=') + 1));
     }
-    PairLink link = LinkModel.link(file);
+    return LinkModel.link(file);
+  }
+
+  private LinkUpdate plan(String edits) throws InterruptedException {
+    PairLink link = edited(edits);
     PairWorkers workers = model.workers(link);
     return LinkUpdate.plan(workers, link, workers.find(link));
   }
@@ -184,5 +188,20 @@ class LinkUpdateTest {
     assertThat(ConnectorPlanner.next(goal, state, Journal.begin(state, Duration.ZERO)))
         .isEqualTo(
             moves ? new Action.Call(Action.Operation.STOP, ConnectorRole.WRITER) : Action.REACHED);
+  }
+
+  /** Connect may report the failure of the old tasks even after it has replaced them. */
+  @Test
+  void aFailedConnectorWhoseSettingsChangeIsStoppedAndResumed() throws InterruptedException {
+    model.failSinkWith("etcd.password", "old-sesame");
+    PairLink link = edited("b.etcd.password=new-sesame");
+    Goal goal = plan("b.etcd.password=new-sesame").running(Goal.Move.IF_ANY_IS_LOST);
+
+    assertThat(model.reconciler(link).run(goal, model)).isEqualTo(Action.REACHED);
+
+    assertThat(model.slowRequests())
+        .filteredOn(request -> request.contains(link.name(ConnectorRole.WRITER)))
+        .map(request -> request.substring(request.lastIndexOf('/') + 1))
+        .containsSubsequence("config", "stop", "resume");
   }
 }
