@@ -22,7 +22,6 @@ final class ReadmeResults {
 
   private final Path results;
   private final Map<String, String> releases = new TreeMap<>();
-  private final Map<String, String> cpuModels = new TreeMap<>();
   private final StringBuilder rows =
       new StringBuilder("| Measurement | Picsou | Compared with |\n| --- | ---: | --- |\n");
 
@@ -39,8 +38,8 @@ final class ReadmeResults {
     table.mirrorMaker();
     table.fileLink();
     table.recovery();
-    return "The table has medians of three rounds of release %s or a later build, and a clearly better result is in bold. All servers share one machine with two %s CPUs.\n\n%s"
-        .formatted(commonValue(table.releases), commonValue(table.cpuModels), table.rows);
+    return "The table has medians of three rounds of release %s or a later build, and a clearly better result is in bold. In each row, all servers share one machine with two CPUs, which the linked page names.\n\n%s"
+        .formatted(commonValue(table.releases), table.rows);
   }
 
   private static String commonValue(Map<String, String> valuesByResult) {
@@ -146,7 +145,6 @@ final class ReadmeResults {
     RawResult result = RawResult.read(results, name);
     releases.put(name, result.release());
     assertThat(result.cpuModel()).as("the CPU model of %s", name).isPresent();
-    cpuModels.put(name, result.cpuModel().orElseThrow());
     return result;
   }
 
