@@ -172,7 +172,7 @@ class TrueCopiesIT extends FileLinks {
     awaitProblem("of link trades-to-b differs in entry 1 from the log that has arrived");
 
     change("trades-3-receiver", "picsou.linger.ms", "2");
-    awaitProblem("Entry 985 of this sender's log differs from the copy of receiver");
+    awaitProblem("This sender's log differs from the copy of receiver");
     awaitCopies("trades", 1_000);
   }
 }

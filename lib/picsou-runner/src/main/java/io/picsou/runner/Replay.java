@@ -33,6 +33,11 @@ final class Replay implements AutoCloseable {
     /** Returns the fingerprint that the log had when the task started. */
     Optional<String> fingerprint();
 
+    /** Returns the running checksum at which the task started. */
+    default Optional<String> checksum() {
+      return Optional.empty();
+    }
+
     /** Returns whether a second task can read the records again. */
     boolean isRepeatable();
 

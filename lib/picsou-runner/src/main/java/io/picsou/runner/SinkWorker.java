@@ -102,6 +102,7 @@ final class SinkWorker extends Worker {
       park(MIN_COMMIT_INTERVAL.toNanos());
     }
     source.fingerprint().ifPresent(link::identifyLog);
+    source.checksum().ifPresent(link::continueChecksum);
   }
 
   private void serve() throws InterruptedException {

@@ -49,6 +49,7 @@ final class SourceWorker extends Worker implements Replay.Source {
   private volatile boolean started;
   private volatile boolean isStarting = true;
   private volatile Optional<String> fingerprint = Optional.empty();
+  private volatile Optional<String> checksum = Optional.empty();
   private volatile boolean settled;
   private volatile boolean handingOver;
 
@@ -106,13 +107,14 @@ final class SourceWorker extends Worker implements Replay.Source {
   }
 
   private void identifyLog() throws InterruptedException {
-    String own = null;
     try {
-      own = task instanceof SourceHealth health ? health.fingerprint() : null;
+      if (task instanceof SourceHealth health) {
+        fingerprint = Optional.ofNullable(health.fingerprint());
+        checksum = Optional.ofNullable(health.checksum());
+      }
     } catch (RetriableException e) {
       log.debug("{} cannot identify its log", name(), e); // The first poll reports the cause.
     }
-    fingerprint = Optional.ofNullable(own);
     isStarting = false;
   }
 
@@ -124,6 +126,11 @@ final class SourceWorker extends Worker implements Replay.Source {
   @Override
   public Optional<String> fingerprint() {
     return fingerprint;
+  }
+
+  @Override
+  public Optional<String> checksum() {
+    return checksum;
   }
 
   /**

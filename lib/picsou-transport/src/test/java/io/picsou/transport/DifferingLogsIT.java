@@ -10,6 +10,7 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.core.vouch.LogTail;
+import io.picsou.core.vouch.RunningChecksum;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.endpoint.SenderEndpoint;
 import java.time.Duration;
@@ -238,12 +239,19 @@ class DifferingLogsIT {
     receiver.close();
     LogTail tail = LogTail.NONE.append(frame(LOG.subList(0, 2_500)));
     receiver =
-        ReceiverEndpoint.open(link, 0, Loopback.options(), 2_500, LogFingerprint.UNKNOWN, tail);
+        ReceiverEndpoint.open(
+            link,
+            0,
+            Loopback.options(),
+            LogFingerprint.UNKNOWN,
+            tail,
+            RunningChecksum.after(2_500));
 
     for (int replica = 0; replica < 3; replica++) {
       SenderEndpoint sender = open(replica);
       send(sender, changed(2_490));
-      Loopback.await().untilAsserted(() -> assertThat(sender.logRefusal()).contains("Entry 2490 "));
+      Loopback.await()
+          .untilAsserted(() -> assertThat(sender.logRefusal()).contains("in entry 2490,"));
     }
 
     assertThat(delivered()).isEmpty();

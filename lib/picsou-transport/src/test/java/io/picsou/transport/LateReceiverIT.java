@@ -8,6 +8,7 @@ import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.core.vouch.LogTail;
+import io.picsou.core.vouch.RunningChecksum;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.endpoint.SenderEndpoint;
 import java.time.Duration;
@@ -30,6 +31,9 @@ class LateReceiverIT {
   private SenderEndpoint sender;
   private ReceiverEndpoint receiver;
 
+  /** The log of which the sender has a running checksum. Without one, only tails are compared. */
+  private Frame senderLog;
+
   private static Frame log(String later) {
     return Frame.of(
         LongStream.rangeClosed(1, LAST)
@@ -43,16 +47,24 @@ class LateReceiverIT {
     return builder.build();
   }
 
+  private static RunningChecksum checksum(Frame log, long last) {
+    return log == null ? null : RunningChecksum.after(0).append(log, last);
+  }
+
   private void startReceiver(long delivered) {
     LogTail tail = LogTail.NONE.append(LOG.slice(1, COPIED));
-    receiver = ReceiverEndpoint.open(link, 0, Loopback.options(), delivered, fingerprint(), tail);
+    receiver =
+        ReceiverEndpoint.open(
+            link, 0, Loopback.options(), fingerprint(), tail, checksum(LOG, delivered));
   }
 
   private void start(long delivered, long senderAfter) {
     startReceiver(delivered);
     var options = Loopback.options();
     var core = options.strategy().sender(link, 0, options.link(), senderAfter);
-    sender = SenderEndpoint.open(link, 0, options, core, fingerprint());
+    sender =
+        SenderEndpoint.open(
+            link, 0, options, core, fingerprint(), checksum(senderLog, senderAfter));
   }
 
   @AfterEach
@@ -90,7 +102,7 @@ class LateReceiverIT {
     Loopback.await().until(() -> "in entry 2485".equals(receiver.copyDifference()));
     awaitHistoryWanted(COPIED + 1);
     sender.history(RESTORED.slice(COPIED + 1, LAST));
-    assertThat(sender.logRefusal()).contains("Entry 2485 of this sender's log differs");
+    assertThat(sender.logRefusal()).contains("differs", "in entry 2485");
     assertThat(receiver.poll(Duration.ZERO)).isNull();
   }
 
@@ -131,6 +143,40 @@ class LateReceiverIT {
     awaitHistoryWanted(COPIED - 15);
     sender.historyGone(COPIED - 15);
 
+    awaitCopy();
+  }
+
+  @Test
+  void checksumsApproveALogThatWasTrimmedUpToTheEndOfTheCopy() {
+    senderLog = LOG;
+    start(COPIED, LAST);
+
+    awaitHistoryWanted(COPIED + 1);
+    awaitCopy();
+  }
+
+  @Test
+  void checksumsRevealARestoredLogThatWasTrimmedUpToThere() throws InterruptedException {
+    senderLog = RESTORED;
+    start(COPIED, LAST);
+    awaitHistoryWanted(COPIED + 1);
+    sender.history(RESTORED.slice(COPIED + 1, LAST));
+
+    Loopback.await().until(() -> "between entries 1 and 2500".equals(receiver.copyDifference()));
+    assertThat(receiver.poll(Duration.ZERO)).isNull();
+  }
+
+  @Test
+  void aSenderThatAbstainsApprovesOnceItHasTheEntriesAgain() throws InterruptedException {
+    senderLog = LOG;
+    start(COPIED, LAST);
+    for (long gone : new long[] {COPIED + 1, COPIED - 15}) {
+      Loopback.await().until(() -> sender.isWantedForTail(gone));
+      sender.historyGone(gone);
+    }
+    Loopback.await().until(() -> receiver.waitReason() != null);
+
+    sender.history(LOG.slice(COPIED + 1, COPIED + 1));
     awaitCopy();
   }
 

@@ -3,6 +3,7 @@ package io.picsou.connect.sink;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.picsou.EquivocationDetector;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.core.vouch.RunningChecksum;
 import java.util.ArrayDeque;
 import java.util.Optional;
 
@@ -12,9 +13,9 @@ import java.util.Optional;
  * later entries of the new log after those of the old one.
  *
  * <p>Most logs differ in their fingerprints. One that shares its beginning with the old log must
- * still repeat the highest entries before it has a new one, so those are kept and compared. Only
- * records with a fingerprint are checked, because other sources may repeat an entry in another
- * form. Not thread-safe.
+ * still repeat the highest entries before it has a new one, so those are kept and compared, as is
+ * the running checksum at the highest one. Only records with a fingerprint are checked, because
+ * other sources may repeat an entry in another form. Not thread-safe.
  */
 final class LogContinuity {
   /** How many records before its position a restarted task reads, to learn the highest entries. */
@@ -30,6 +31,9 @@ final class LogContinuity {
 
   private long recentBytes;
   private LogFingerprint known = LogFingerprint.UNKNOWN;
+
+  /** That of the highest entry, or null. */
+  private RunningChecksum checksum;
 
   /** The highest entry before the position at which the task started, or 0. */
   private long highestBeforeStart;
@@ -50,12 +54,13 @@ final class LogContinuity {
    * Takes a record before the position at which the task started. If the log changes among those,
    * somebody has moved the position past the change, so the later log counts.
    */
-  void addEarlier(Frame entries, LogFingerprint fingerprint) {
-    if (add(entries, fingerprint).isPresent()) {
+  void addEarlier(Frame entries, LogFingerprint fingerprint, RunningChecksum before) {
+    if (add(entries, fingerprint, before).isPresent()) {
       recent.clear();
       recentBytes = 0;
       known = LogFingerprint.UNKNOWN;
-      add(entries, fingerprint);
+      checksum = null;
+      add(entries, fingerprint, before);
     }
     highestBeforeStart = recent.getLast().last();
   }
@@ -63,9 +68,10 @@ final class LogContinuity {
   /**
    * Takes the next record.
    *
+   * @param before the checksum of the entries before the record, or null
    * @return where the two logs differ, unless the record continues the log
    */
-  Optional<String> add(Frame entries, LogFingerprint fingerprint) {
+  Optional<String> add(Frame entries, LogFingerprint fingerprint, RunningChecksum before) {
     if (!known.matches(fingerprint)) {
       return Optional.of(known.describeDifference(fingerprint));
     }
@@ -76,8 +82,16 @@ final class LogContinuity {
         return Optional.of("in entry " + differing);
       }
     }
+    boolean reachesHighest = entries.first() <= highest + 1 && highest <= entries.last();
+    if (reachesHighest
+        && before != null
+        && checksum != null
+        && before.append(entries, highest).contradicts(checksum)) {
+      return Optional.of(checksum.describeDifference());
+    }
     known = known.merge(fingerprint);
     if (entries.last() > highest) {
+      checksum = before == null ? null : before.append(entries);
       keep(entries);
     }
     return Optional.empty();

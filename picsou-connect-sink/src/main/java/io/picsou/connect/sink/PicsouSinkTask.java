@@ -19,6 +19,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.AckQuorum;
 import io.picsou.core.strategy.Strategy;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.core.vouch.RunningChecksum;
 import io.picsou.transport.endpoint.LinkConfig;
 import java.time.Duration;
 import java.util.Collection;
@@ -84,6 +85,9 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
   /** The last snapshot start that was read. */
   private long lastSnapshot;
 
+  /** The checksum with which the sender is opened next, or null. */
+  private RunningChecksum startChecksum;
+
   private LogContinuity continuity;
   private Lookback lookback;
 
@@ -139,6 +143,11 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
   }
 
   @Override
+  public void continueChecksum(String checksum) {
+    startChecksum = RunningChecksum.parse(checksum);
+  }
+
+  @Override
   public long acknowledged() {
     Sender current = sender;
     return current == null ? 0 : current.quacked();
@@ -176,6 +185,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
     lastSnapshot = 0;
     gapTimer.reset();
     replay = null;
+    startChecksum = null;
     continuity = new LogContinuity();
     lookback = new Lookback(LogContinuity.LOOKBACK_RECORDS, nanoTime);
     anotherLog = null;
@@ -218,6 +228,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
   }
 
   private void enqueue(Collection<SinkRecord> records) throws InterruptedException {
+    RunningChecksum latest = null;
     for (SinkRecord record : records) {
       long offset = record.originalKafkaOffset();
       if (head == null && needsLookback(record) && lookback.seeksAt(offset, consumer)) {
@@ -228,10 +239,14 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
         continue;
       }
       Frame frame = decoder.toFrame(record);
-      Optional<String> difference = continuity.add(frame, fingerprint(record));
+      RunningChecksum before = checksumBefore(record);
+      Optional<String> difference = continuity.add(frame, fingerprint(record), before);
       if (difference.isPresent()) {
         onAnotherLog(record, difference.get());
         break;
+      }
+      if (head == null || isFirstAfterGap(frame)) {
+        startChecksum = before;
       }
       if (head == null) {
         begin(TopicLog.precedingSequence(frame, record));
@@ -240,6 +255,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
         replay.onRepeat(frame);
       }
       if (head.readAcrossGaps(frame, record)) {
+        latest = frame.last() > log.last() ? before : latest;
         log.append(frame, record);
       }
       if (frame.isStart()) {
@@ -247,9 +263,23 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
       }
     }
     log.endFrame();
+    addChecksum(latest); // The records may have got checksums, or ones of another origin.
     if (head != null) {
       taskMetrics.recordsRead(records, log.next() - 1, consumer.highest());
       head.endBatch();
+    }
+  }
+
+  /** The sender is opened again at such a record, unless the gap is filled. */
+  private boolean isFirstAfterGap(Frame frame) {
+    return frame.first() > log.last() + 1
+        && (startChecksum == null || startChecksum.last() <= log.last());
+  }
+
+  private void addChecksum(RunningChecksum checksum) {
+    Sender current = sender;
+    if (checksum != null && current != null) {
+      current.addChecksum(checksum);
     }
   }
 
@@ -263,7 +293,7 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
 
   private void addEarlier(SinkRecord record) {
     try {
-      continuity.addEarlier(decoder.toFrame(record), fingerprint(record));
+      continuity.addEarlier(decoder.toFrame(record), fingerprint(record), checksumBefore(record));
     } catch (ConnectException e) {
       LOG.debug("Ignoring an invalid record that the committed offset has already passed", e);
     }
@@ -307,7 +337,8 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
     LOG.info("link {}: sending entries after sequence {}", link.link().id(), after);
     log.startAfter(after);
 
-    Sender opened = opener.open(link, quorum, after, continuity.fingerprint());
+    Sender opened = opener.open(link, quorum, after, continuity.fingerprint(), startChecksum);
+    startChecksum = null;
     boolean byzantineSenders = link.link().sending().thresholds().r() > 0;
     replay =
         new HistoryReplay(
@@ -322,6 +353,8 @@ public final class PicsouSinkTask extends ReplicaSinkTask implements LinkTask {
   }
 
   private void replay(Collection<SinkRecord> records) throws InterruptedException {
+    // With it, the comparison of a copy that is far behind need not read all later entries.
+    records.stream().findFirst().ifPresent(record -> addChecksum(checksumBefore(record)));
     for (SinkRecord record : records) {
       Sender current = sender;
       if (isEmbedded && current != null) {

@@ -16,6 +16,7 @@ import io.picsou.connect.sink.topic.RecordFilter;
 import io.picsou.connect.sink.topic.SinkTaskMetrics;
 import io.picsou.connect.sink.topic.TopicLog;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.core.vouch.RunningChecksum;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -270,6 +271,11 @@ abstract class ReplicaSinkTask extends SinkTask {
   /** Returns the fingerprint of the log that a record belongs to. */
   final LogFingerprint fingerprint(SinkRecord record) {
     return hasTransformations ? LogFingerprint.UNKNOWN : decoder.fingerprint(record);
+  }
+
+  /** Returns the checksum of the entries before a record, or null. */
+  final RunningChecksum checksumBefore(SinkRecord record) {
+    return hasTransformations ? null : decoder.checksumBefore(record);
   }
 
   /** Whether {@code picsou connect} manages the connector. */

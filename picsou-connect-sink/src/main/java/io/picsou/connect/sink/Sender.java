@@ -6,6 +6,7 @@ import io.picsou.core.picsou.PicsouSender;
 import io.picsou.core.protocol.AckQuorum;
 import io.picsou.core.protocol.SenderProtocol;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.core.vouch.RunningChecksum;
 import io.picsou.transport.EndpointOptions;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.endpoint.SenderEndpoint;
@@ -19,13 +20,21 @@ interface Sender extends AutoCloseable {
   /** Opens a sender. */
   @FunctionalInterface
   interface Opener {
-    Sender open(LinkConfig config, AckQuorum quorum, long after, LogFingerprint log);
+    Sender open(
+        LinkConfig config,
+        AckQuorum quorum,
+        long after,
+        LogFingerprint log,
+        RunningChecksum checksum);
   }
 
   boolean offer(Frame frame, Duration timeout) throws InterruptedException;
 
   /** Announces the fingerprint of the entries that are offered next. */
   void identifyLog(LogFingerprint fingerprint);
+
+  /** See {@link SenderEndpoint#addChecksum}. */
+  default void addChecksum(RunningChecksum checksum) {}
 
   void declareEnd(boolean hasEnded);
 
@@ -75,14 +84,19 @@ interface Sender extends AutoCloseable {
   void close();
 
   /** Opens a real endpoint. */
-  static Sender open(LinkConfig config, AckQuorum quorum, long after, LogFingerprint log) {
+  static Sender open(
+      LinkConfig config,
+      AckQuorum quorum,
+      long after,
+      LogFingerprint log,
+      RunningChecksum checksum) {
     EndpointOptions options = config.options();
     SenderProtocol core =
         quorum == AckQuorum.STANDARD
             ? options.strategy().sender(config.link(), config.replica(), options.link(), after)
             : new PicsouSender(config.link(), config.replica(), options.link(), after, quorum);
     SenderEndpoint endpoint =
-        SenderEndpoint.open(config.link(), config.replica(), options, core, log);
+        SenderEndpoint.open(config.link(), config.replica(), options, core, log, checksum);
     Semaphore progress = new Semaphore(0);
     endpoint.onProgress(() -> {
       progress.drainPermits(); // keep at most one permit
@@ -97,6 +111,11 @@ interface Sender extends AutoCloseable {
       @Override
       public void identifyLog(LogFingerprint fingerprint) {
         endpoint.identifyLog(fingerprint);
+      }
+
+      @Override
+      public void addChecksum(RunningChecksum checksum) {
+        endpoint.addChecksum(checksum);
       }
 
       @Override

@@ -8,6 +8,7 @@ import io.picsou.connect.sink.topic.Lookback;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.core.vouch.RunningChecksum;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -26,10 +27,13 @@ class AnotherLogTest {
     ORDERS,
     INVOICES,
     /** It has the fingerprint of the orders, and one in ten of their later lines. */
-    RESTORED;
+    RESTORED,
+    /** It differs from the orders only in line 1,200. */
+    EDITED;
 
     String line(long k) {
-      boolean isShared = this == RESTORED && (k <= 1_100 || k % 10 == 0);
+      boolean isShared =
+          (this == RESTORED && (k <= 1_100 || k % 10 == 0)) || (this == EDITED && k != 1_200);
       return (isShared ? ORDERS : this) + " " + k;
     }
   }
@@ -52,7 +56,7 @@ class AnotherLogTest {
     sender = new FakeSender();
     worker.run(
         new PicsouSinkTask(
-            (link, quorum, after, fingerprint) -> sender.openedAt(after),
+            (link, quorum, after, fingerprint, checksum) -> sender.openedAt(after),
             () -> now,
             sharesConnector),
         settings);
@@ -61,6 +65,7 @@ class AnotherLogTest {
   /** Appends what a source writes for some lines of a file. */
   private void append(Log file, long first, long last) {
     LogFingerprint.Builder fingerprint = new LogFingerprint.Builder();
+    RunningChecksum checksum = RunningChecksum.after(0);
     for (long k = 1; k <= last; k++) {
       Entry entry = Entry.of(k, file.line(k).getBytes(UTF_8));
       fingerprint.add(Frame.of(List.of(entry)));
@@ -68,8 +73,10 @@ class AnotherLogTest {
         long offset = worker.topic.isEmpty() ? 0 : worker.topic.lastKey() + 1;
         SinkRecord record = FakeWorker.record(offset, entry);
         record.headers().addString(LogFingerprint.HEADER, fingerprint.build().toString());
+        record.headers().addString(RunningChecksum.HEADER, checksum.toString());
         worker.topic.put(offset, record);
       }
+      checksum = checksum.append(Frame.of(List.of(entry)));
     }
   }
 
@@ -105,6 +112,18 @@ class AnotherLogTest {
     startSender(false);
     assertThatThrownBy(() -> sendAndCommit(10)).hasMessageContaining("differ in entry 1437");
     assertThat(sender.offered).isLessThan(1_500);
+  }
+
+  @Test
+  void aRestartedSenderFindsADifferenceBeforeTheRecordsThatItReadsAgain() {
+    append(Log.ORDERS, 1, 1_500);
+    startSender(false);
+    sendAndCommit(4);
+    append(Log.EDITED, 1, 2_000);
+
+    startSender(false);
+    assertThatThrownBy(() -> sendAndCommit(10)).hasMessageContaining("between entries 1 and 1500");
+    assertThat(sender.offered).isLessThanOrEqualTo(1_500);
   }
 
   @Test

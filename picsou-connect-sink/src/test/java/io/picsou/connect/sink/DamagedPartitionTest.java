@@ -85,7 +85,7 @@ class DamagedPartitionTest {
       task =
           sends
               ? new PicsouSinkTask(
-                  (config, quorum, after, fingerprint) -> {
+                  (config, quorum, after, fingerprint, checksum) -> {
                     openedAfter = after;
                     return sender.openedAt(after);
                   },

@@ -66,7 +66,7 @@ class DroppedRecordsTest {
       settings.putAll(PicsouSinkTaskTest.SETTINGS);
       task =
           new PicsouSinkTask(
-              (link, quorum, after, fingerprint) -> sender.openedAt(after), () -> now);
+              (link, quorum, after, fingerprint, checksum) -> sender.openedAt(after), () -> now);
     } else {
       settings.putAll(Map.of("topics", "log", "file.path", "unused"));
       task =

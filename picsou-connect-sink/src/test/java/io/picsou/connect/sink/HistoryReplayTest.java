@@ -20,7 +20,8 @@ class HistoryReplayTest {
   private final FakeSender sender = new FakeSender();
   private final FakeWorker worker = new FakeWorker();
   private final PicsouSinkTask task =
-      new PicsouSinkTask((link, quorum, after, fingerprint) -> sender.openedAt(after), now::get);
+      new PicsouSinkTask(
+          (link, quorum, after, fingerprint, checksum) -> sender.openedAt(after), now::get);
 
   @Test
   void replaysWhatAReceiverLacksAndReturnsToTheHead() {

@@ -41,7 +41,7 @@ class PicsouSinkTaskTest {
   private final List<Long> openedAt = new ArrayList<>();
   private final PicsouSinkTask task =
       new PicsouSinkTask(
-          (link, quorum, after, fingerprint) -> {
+          (link, quorum, after, fingerprint, checksum) -> {
             openedAt.add(after);
             return sender.openedAt(after);
           },

@@ -97,7 +97,8 @@ class ReadAmplificationTest {
     worker.append(1, 50_000);
     worker.committed = worker.topic.lastKey();
     PicsouSinkTask task =
-        new PicsouSinkTask((link, quorum, after, fingerprint) -> sender.openedAt(after), () -> 0);
+        new PicsouSinkTask(
+            (link, quorum, after, fingerprint, checksum) -> sender.openedAt(after), () -> 0);
     worker.run(task, PicsouSinkTaskTest.SETTINGS);
     worker.round();
     worker.drops =

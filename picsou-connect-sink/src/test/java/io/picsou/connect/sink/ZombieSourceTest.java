@@ -200,7 +200,8 @@ class ZombieSourceTest {
     Map<String, String> settings = new HashMap<>(PicsouSinkTaskTest.SETTINGS);
     settings.putAll(more);
     task =
-        new PicsouSinkTask((link, quorum, after, fingerprint) -> sender.openedAt(after), () -> now);
+        new PicsouSinkTask(
+            (link, quorum, after, fingerprint, checksum) -> sender.openedAt(after), () -> now);
     worker.run(task, settings);
   }
 

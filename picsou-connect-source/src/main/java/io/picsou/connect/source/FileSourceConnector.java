@@ -6,6 +6,7 @@ import io.picsou.common.connect.RecordSettings;
 import io.picsou.common.connect.RsmReplicas;
 import io.picsou.common.connect.RsmSettings;
 import io.picsou.common.connect.SettingsGroup;
+import io.picsou.connect.source.records.OffsetChecksum;
 import io.picsou.connect.source.records.OffsetFormat;
 import io.picsou.log.digest.DigestService;
 import io.picsou.log.rotation.ListingRecord;
@@ -41,6 +42,7 @@ public final class FileSourceConnector extends AbstractSourceConnector {
           .and(
               "fingerprint",
               value -> value instanceof String text && text.matches("x([0-9a-f]{2})*"))
+          .and(OffsetChecksum.FIELD, OffsetChecksum::isValid)
           .and(OffsetLinkSetting.FIELD, String.class::isInstance)
           .and(RotationFields.LISTING, ListingRecord::isValid)
           .and("file", value -> value instanceof String name && name.matches("[^\\x00]+"))

@@ -7,6 +7,7 @@ import io.picsou.common.connect.PathReport;
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.common.connect.ReplicaTasks;
 import io.picsou.common.connect.SettingsGroup;
+import io.picsou.connect.source.records.OffsetChecksum;
 import io.picsou.connect.source.records.OffsetFormat;
 import io.picsou.connect.source.records.OffsetTail;
 import io.picsou.core.protocol.Side;
@@ -22,7 +23,8 @@ import org.apache.kafka.common.config.ConfigDef;
 public final class PicsouSourceConnector extends AbstractSourceConnector {
   static final OffsetFormat OFFSETS =
       new OffsetFormat(Map.of(OffsetLinkSetting.FIELD, String.class::isInstance))
-          .and(OffsetTail.FIELD, OffsetTail::isValid);
+          .and(OffsetTail.FIELD, OffsetTail::isValid)
+          .and(OffsetChecksum.FIELD, OffsetChecksum::isValid);
 
   static final ConnectorSettings SETTINGS =
       ConnectorSettings.of(

@@ -6,18 +6,21 @@ import io.picsou.common.connect.TaskErrors;
 import io.picsou.common.metrics.MetricRegistration;
 import io.picsou.common.metrics.PositionMetrics;
 import io.picsou.common.metrics.WorkerMetrics;
+import io.picsou.connect.source.records.OffsetChecksum;
 import io.picsou.connect.source.records.OffsetFormat;
 import io.picsou.connect.source.records.OffsetLink;
 import io.picsou.connect.source.records.OffsetTail;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.core.vouch.LogTail;
+import io.picsou.core.vouch.RunningChecksum;
 import io.picsou.transport.endpoint.LinkConfig;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongFunction;
@@ -58,6 +61,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
   private final CountDownLatch stopped = new CountDownLatch(1);
   private LongFunction<String> copyFingerprint = last -> LogFingerprint.UNKNOWN.toString();
   private OffsetTail offsetTail;
+  private RunningChecksum storedChecksum;
   private LongFunction<String> copyTail = last -> offsetTail.get().toString();
   private LinkConfig link;
   private long startedNanos;
@@ -88,6 +92,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
     Map<String, Object> offset = OffsetLink.of(config).resumeFrom(stored);
     delivered = OffsetFormat.sequence(offset);
     offsetTail = new OffsetTail(offset);
+    storedChecksum = OffsetChecksum.of(offset).orElse(RunningChecksum.after(delivered));
     durable = new DurablePrefix(delivered);
     startedNanos = nanoTime.getAsLong();
     startWriting(config, props, rsm, task);
@@ -207,8 +212,12 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
         logGap(frame.first());
       }
       encoder.identifyLog(current.fingerprint());
-      // Only a log file has a fingerprint, and picsou run reads the tail from the copy itself.
-      boolean storesTail = isInWorker() && current.fingerprint().length() > 0;
+      boolean isLogFile = current.fingerprint().length() > 0;
+      if (isLogFile) {
+        encoder.continueChecksum(
+            current.align(Objects.requireNonNullElse(encoder.checksum(), storedChecksum)));
+      }
+      boolean storesTail = isLogFile && isInWorker(); // picsou run reads it from the copy itself.
       if (storesTail) {
         offsetTail.begin(frame);
       }
@@ -237,7 +246,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
       try {
         LogFingerprint copy = LogFingerprint.parse(copyFingerprint.apply(delivered));
         Receiver opened =
-            opener.open(link, delivered, copy, LogTail.parse(copyTail.apply(delivered)));
+            opener.open(link, storedChecksum, copy, LogTail.parse(copyTail.apply(delivered)));
         linkMetrics = WorkerMetrics.register(SourceTaskContext.class, context, opened.metrics());
         receiver = opened;
         if (stopped.getCount() == 0) {

@@ -4,6 +4,7 @@ import io.picsou.common.metrics.MetricGroup;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.core.vouch.LogTail;
+import io.picsou.core.vouch.RunningChecksum;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import java.time.Duration;
@@ -16,7 +17,7 @@ interface Receiver extends AutoCloseable {
   /** Opens a receiver. */
   @FunctionalInterface
   interface Opener {
-    Receiver open(LinkConfig config, long delivered, LogFingerprint copy, LogTail tail);
+    Receiver open(LinkConfig config, RunningChecksum delivered, LogFingerprint copy, LogTail tail);
   }
 
   Frame poll(Duration timeout) throws InterruptedException;
@@ -37,6 +38,11 @@ interface Receiver extends AutoCloseable {
     return LogFingerprint.UNKNOWN;
   }
 
+  /** See {@link ReceiverEndpoint#align}. */
+  default RunningChecksum align(RunningChecksum checksum) {
+    return checksum;
+  }
+
   /** Returns where the senders' log differs from the copy, or null. */
   default String copyDifference() {
     return null;
@@ -55,10 +61,11 @@ interface Receiver extends AutoCloseable {
   void close();
 
   /** Opens a real endpoint. */
-  static Receiver open(LinkConfig config, long delivered, LogFingerprint copy, LogTail tail) {
+  static Receiver open(
+      LinkConfig config, RunningChecksum delivered, LogFingerprint copy, LogTail tail) {
     ReceiverEndpoint endpoint =
         ReceiverEndpoint.open(
-            config.link(), config.replica(), config.options(), delivered, copy, tail);
+            config.link(), config.replica(), config.options(), copy, tail, delivered);
     return new Receiver() {
       @Override
       public Frame poll(Duration timeout) throws InterruptedException {
@@ -93,6 +100,11 @@ interface Receiver extends AutoCloseable {
       @Override
       public LogFingerprint fingerprint() {
         return endpoint.fingerprint();
+      }
+
+      @Override
+      public RunningChecksum align(RunningChecksum checksum) {
+        return endpoint.align(checksum);
       }
 
       @Override

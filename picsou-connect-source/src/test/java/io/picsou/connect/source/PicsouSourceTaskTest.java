@@ -354,7 +354,7 @@ class PicsouSourceTaskTest {
     PicsouSourceTask task =
         new PicsouSourceTask(
             (link, after, copy, tail) -> {
-              openedAt.add(after);
+              openedAt.add(after.last());
               openedWith = tail;
               return receiver;
             },

@@ -122,8 +122,7 @@ class AnotherLogIT {
       Files.writeString(log, beginning + "other\n".repeat(200));
       sendWithoutOffsets(sender -> {
         await().atMost(TIMEOUT).until(() -> !sender.refusals().isEmpty());
-        assertThat(sender.refusals().get("sender"))
-            .contains("Entry 2085 of this sender's log differs");
+        assertThat(sender.refusals().get("sender")).contains("This sender's log differs");
       });
       assertThat(receiver.transferredEntries()).isEqualTo(before);
 
@@ -132,6 +131,79 @@ class AnotherLogIT {
           sender -> await().atMost(TIMEOUT).until(() -> sender.transferredEntries() == 2_101));
     } finally {
       receiver.close();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void aLogThatAlsoEndsAlikeDoesNotContinueTheCopy(boolean restartsReceiver, boolean hasOffsets)
+      throws IOException {
+    Path log = directory.resolve("restored");
+    Path offsets = directory.resolve("restored.sender");
+    String backup = "shared\n".repeat(2_000);
+    String original = backup + "lost\n".repeat(80) + "healthy\n".repeat(20);
+    Pipeline receiver = receiver("restored");
+    try {
+      send(backup);
+      byte[] offsetsOfBackup = Files.readAllBytes(offsets);
+      send(original);
+      if (restartsReceiver) {
+        receiver.close();
+        receiver = receiver("restored");
+      }
+
+      Files.writeString(log, original.replace("lost", "else") + "more\n");
+      Files.write(offsets, offsetsOfBackup);
+      if (!hasOffsets) {
+        Files.delete(offsets);
+      }
+      assertDiffersUpTo(2_100);
+    } finally {
+      receiver.close();
+    }
+    assertThat(directory.resolve("restored.copy")).hasContent(original);
+  }
+
+  @Test
+  void aLinkWhoseOffsetsHaveNoChecksumsGainsThem() throws IOException {
+    String original = "shared\n".repeat(2_000) + "lost\n" + "healthy\n".repeat(20);
+    try (Pipeline unused = receiver("restored")) {
+      send(original);
+    }
+    for (String end : List.of("restored.sender", "restored.receiver")) {
+      String offsets = Files.readString(directory.resolve(end));
+      assertThat(offsets).contains("-0-2021");
+      // A checksum of another position counts as none.
+      Files.writeString(directory.resolve(end), offsets.replace("-0-2021", "-0-7"));
+    }
+    try (Pipeline unused = receiver("restored")) {
+      send(original + "healthy\n");
+    }
+
+    Files.writeString(
+        directory.resolve("restored"), original.replace("lost", "else") + "healthy\n".repeat(2));
+    Files.delete(directory.resolve("restored.sender"));
+    try (Pipeline unused = receiver("restored")) {
+      assertDiffersUpTo(2_022);
+    }
+  }
+
+  private void send(String log) throws IOException {
+    Files.writeString(directory.resolve("restored"), log);
+    try (Pipeline sender = sender("restored")) {
+      await()
+          .atMost(TIMEOUT)
+          .until(() ->
+              sender.drained()
+                  && Files.exists(directory.resolve("restored.copy"))
+                  && Files.readString(directory.resolve("restored.copy")).equals(log));
+    }
+  }
+
+  private void assertDiffersUpTo(long last) {
+    try (Pipeline sender = sender("restored")) {
+      await().atMost(TIMEOUT).until(() -> !sender.refusals().isEmpty());
+      assertThat(sender.refusals().get("sender")).contains("between entries 1 and " + last);
     }
   }
 

@@ -36,6 +36,9 @@ public interface LinkTask {
    */
   default void identifyLog(String fingerprint) {}
 
+  /** Does the same for the running checksum of the entries before the first record. */
+  default void continueChecksum(String checksum) {}
+
   /** Tells a sender, before the first {@code put}, that it cannot read confirmed records again. */
   default void forgoReadingAgain() {}
 

@@ -27,6 +27,15 @@ public interface SourceHealth {
     return null;
   }
 
+  /**
+   * Returns the running checksum before the first record as the text of a record header, or null if
+   * the log has none. Only the polling thread may call this method, right after {@link
+   * #fingerprint}.
+   */
+  default String checksum() {
+    return null;
+  }
+
   /** Whether a second task can read the log from its beginning while this one runs. */
   default boolean isRepeatable() {
     return true;

@@ -35,10 +35,10 @@ public interface SenderProtocol extends Protocol {
   long historyWanted();
 
   /**
-   * Returns an offered entry if it is still in memory, and otherwise null. Only the Picsou strategy
-   * returns any.
+   * Returns a frame that begins with an offered entry if that is still in memory, and otherwise
+   * null. Only the Picsou strategy returns any.
    */
-  default Frame held(long sequence) {
+  default Frame heldFrom(long sequence) {
     return null;
   }
 

@@ -3,6 +3,7 @@ package io.picsou.rsm.file;
 import static java.nio.file.StandardOpenOption.READ;
 
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.core.vouch.RunningChecksum;
 import io.picsou.log.FileChecksum;
 import io.picsou.log.FileOffset;
 import io.picsou.log.LockFile;
@@ -142,6 +143,7 @@ final class Segments {
       long left = bytes(log, bases);
       long first = bases.first();
       Map<Path, String> unsaved = new HashMap<>();
+      Optional<RunningChecksum> deleted = Optional.empty();
       for (long next : bases.tailSet(first, false)) {
         Path oldest = file(log, first);
         left -= Files.size(oldest);
@@ -156,6 +158,11 @@ final class Segments {
             unsaved.put(FingerprintReader.savedFile(log), fingerprint + "\n");
           }
         }
+        deleted =
+            deleted.isEmpty()
+                ? ChecksumReader.upTo(log, FileFormat.RECORDS, next - 1)
+                : ChecksumReader.extend(deleted.get(), log, FileFormat.RECORDS, next - 1);
+        deleted.ifPresent(sum -> unsaved.put(ChecksumReader.savedFile(log), sum + "\n"));
         unsaved.remove(trimmedFile(log, first));
         unsaved.put(
             trimmedFile(log, next), StoredOffset.text(endBefore(log, bases, next).orElseThrow()));

@@ -172,7 +172,7 @@ public final class ConnectionAcceptor implements BindableService, PeerSession.Ow
     remote.close(Status.ABORTED.withDescription("replaced by a newer connection"));
     limits.lift(session.caller());
     network.connected(remote, session, hello, nowNanos);
-    session.send(network.helloReply());
+    session.send(network.helloReply(remote.peer()));
   }
 
   private void refuse(PeerSession session, Peer peer, Status refusal) {

@@ -10,64 +10,46 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
+import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a sender from continuing the copies of another log that has the same fingerprint. Receivers
- * name the last entries of their copies, and the sender stops if its own differ. A receiver that
- * has just started also waits for the sender's {@link TailApprovals approval}.
+ * describe the ends of their copies, and the sender stops if its log {@link CopyComparison
+ * differs}. Receivers also wait for the sender's {@link TailApprovals approval}.
  *
- * <p>The sender compares a tail when it reaches those entries, or at once if it still holds them.
- * Otherwise it reads the tail again. It approves a tail that it cannot compare, so that a trimmed
- * log stops no link.
+ * <p>The sender compares a copy when it reaches its end, or at once if it still holds the entries.
+ * Otherwise it reads them again.
  *
  * <p>Only the driver thread may use this class, unless a method says otherwise.
  */
 public final class CopyTails {
   private static final Logger LOG = LoggerFactory.getLogger(CopyTails.class);
 
-  /** What the sender knows of one receiver's copy. A difference outlasts the connection. */
+  /** What the sender knows of one receiver's copy. */
   private static final class Copy {
-    final LogTail tail;
-    boolean awaitsApproval;
+    final CopyComparison comparison;
+    boolean awaitsVerdict;
     boolean isConnected = true;
-    boolean needsHistory;
+    CopyVerdict sent;
 
-    /** The first entry of the tail that is neither compared nor given up. */
-    long next;
-
-    /** The first entry that differs, or 0. */
-    long difference;
-
-    Copy(LogTail tail, boolean awaitsApproval) {
-      this.tail = tail;
-      this.awaitsApproval = awaitsApproval;
-      this.next = tail.first();
-    }
-
-    boolean isDecided() {
-      return difference > 0 || next <= 0 || next > tail.last();
-    }
-
-    boolean awaitsHistory() {
-      return isConnected && needsHistory && !isDecided();
-    }
-
-    void giveUp() {
-      next = 0;
+    Copy(CopyComparison comparison, boolean awaitsVerdict) {
+      this.comparison = comparison;
+      this.awaitsVerdict = awaitsVerdict;
     }
   }
 
-  /** Sends a receiver the first entry that differs from its copy, or 0 for an approval. */
+  /** Sends a verdict to a receiver. */
   interface Verdicts {
-    void send(int receiver, long difference);
+    void send(int receiver, CopyVerdict verdict);
   }
 
   private final Link link;
   private final Verdicts verdicts;
   private final Map<Integer, Copy> copies = new TreeMap<>();
+  private final ChecksumIndex checksums = new ChecksumIndex();
   private SenderProtocol core;
   private BooleanSupplier isLogFile;
   private boolean mayReadAgain = true;
@@ -89,35 +71,47 @@ public final class CopyTails {
     isLogFile = hasFingerprint;
   }
 
-  /**
-   * Compares at once, because the receiver's first acknowledgment frees the entries of its tail.
-   */
+  /** Any thread may call this. */
+  public ChecksumIndex checksums() {
+    return checksums;
+  }
+
+  /** Compares at once, because the receiver's first acknowledgment frees entries. */
   void onConnected(int receiver, Wire.Hello hello) {
     LogTail tail = new LogTail(hello.getTailFirst(), hello.getTailList());
-    Copy copy = new Copy(tail, hello.getAwaitsTailApproval());
-    Copy before = copies.put(receiver, copy);
-    if (before != null && before.tail.equals(tail)) {
-      copy.difference = before.difference;
-    }
-    if (!copy.isDecided() && tail.first() <= core.offered()) {
-      comparePassed(copy);
-    }
+    CopyComparison fresh =
+        new CopyComparison(tail, CopyVerdict.checksum(hello.getChecksum()), checksums);
+    CopyComparison before = copies.containsKey(receiver) ? copies.get(receiver).comparison : null;
+    boolean isKnownToDiffer =
+        before != null && before.hasCopyOf(fresh) && before.objection() != null;
+    CopyComparison comparison = isKnownToDiffer ? before : fresh;
+    copies.put(receiver, new Copy(comparison, hello.getAwaitsVerdict()));
+    addHeld(comparison, comparison::nextInTail);
+    addHeld(comparison, comparison::needed);
     updateRefusal();
   }
 
-  private void comparePassed(Copy copy) {
-    long last = copy.tail.last();
-    for (long sequence = copy.next; sequence <= last; sequence++) {
-      Frame held = core.held(sequence);
+  private void addHeld(CopyComparison comparison, LongSupplier next) {
+    for (long previous = 0; next.getAsLong() > previous; ) {
+      previous = next.getAsLong();
+      Frame held = core.heldFrom(previous);
       if (held != null) {
-        compare(copy, held);
+        add(comparison, held);
       }
     }
-    if (last <= core.offered()) {
-      copy.needsHistory = mayReadAgain && copy.awaitsApproval;
-      if (!copy.needsHistory) {
-        copy.giveUp();
-      }
+  }
+
+  private void add(CopyComparison comparison, Frame entries) {
+    if (isLogFile.getAsBoolean()) {
+      comparison.add(entries);
+    } else {
+      skipUpTo(comparison, entries.last());
+    }
+  }
+
+  private static void skipUpTo(CopyComparison comparison, long last) {
+    while (comparison.needed() > 0 && comparison.needed() <= last) {
+      comparison.skipNeeded();
     }
   }
 
@@ -131,27 +125,14 @@ public final class CopyTails {
 
   /** Returns whether the sender may continue with the next entries of its log. */
   public boolean admits(Frame next) {
-    for (Copy copy : copies.values()) {
-      compare(copy, next);
-      if (!copy.needsHistory && copy.tail.last() < next.first()) {
-        copy.giveUp(); // The log has a gap there.
-      }
-    }
-    updateRefusal();
+    compare(next);
     return refusal == null;
   }
 
-  /** Takes entries that were read again. */
-  public void onHistory(Frame entries) {
-    copies.values().forEach(copy -> compare(copy, entries));
+  /** Takes entries that are offered next, or that were read again. */
+  public void compare(Frame entries) {
+    copies.values().forEach(copy -> add(copy.comparison, entries));
     updateRefusal();
-  }
-
-  private void compare(Copy copy, Frame entries) {
-    if (!copy.isDecided() && entries.first() <= copy.tail.last() && entries.last() >= copy.next) {
-      copy.difference = isLogFile.getAsBoolean() ? copy.tail.firstDifference(entries) : 0;
-      copy.next = entries.last() + 1;
-    }
   }
 
   /**
@@ -160,60 +141,84 @@ public final class CopyTails {
    */
   public void sendVerdicts() {
     copies.forEach((receiver, copy) -> {
-      if (copy.isConnected
-          && copy.awaitsApproval
-          && copy.isDecided()
-          && (copy.difference == 0 || copy.tail.last() <= core.offered())) {
-        copy.awaitsApproval = false;
-        verdicts.send(receiver, copy.difference);
+      if (!copy.isConnected || !copy.awaitsVerdict) {
+        return;
+      }
+      if (!mayReadAgain) {
+        skipUpTo(copy.comparison, core.offered());
+      }
+      CopyVerdict verdict = copy.comparison.verdict();
+      String objection = copy.comparison.objection();
+      boolean isDue = objection == null || copy.comparison.end() <= core.offered();
+      if (verdict != null && isDue && !verdict.equals(copy.sent)) {
+        copy.awaitsVerdict = verdict.abstains();
+        copy.sent = verdict;
+        verdicts.send(receiver, verdict);
+        if (objection != null && refusal == null) {
+          LOG.warn("{}. See docs/troubleshooting.md#another-log", describe(receiver));
+        }
       }
     });
   }
 
-  /** Approves the tails that only another read could compare, from now on. */
+  /** Does without the entries that only another read could supply, from now on. */
   public void forgoReadingAgain() {
     mayReadAgain = false;
-    copies.values().stream().filter(copy -> copy.needsHistory).forEach(Copy::giveUp);
   }
 
-  /** Returns an entry that must be read again and passed to {@link #onHistory}, or 0. */
+  /** Returns an entry that must be read again and passed to {@link #compare}, or 0. */
   public long historyWanted() {
     for (Copy copy : copies.values()) {
-      if (copy.awaitsHistory()) {
-        return copy.next;
+      if (historyWanted(copy) > 0) {
+        return historyWanted(copy);
       }
     }
     return 0;
   }
 
-  /** Gives up the tails that wait for an entry that the log lacks. Returns false if none does. */
+  private long historyWanted(Copy copy) {
+    boolean mayAsk = mayReadAgain && copy.isConnected && copy.awaitsVerdict;
+    return mayAsk && copy.comparison.needed() <= core.offered() ? copy.comparison.needed() : 0;
+  }
+
+  /** Does without an entry that the log lacks. Returns false if no comparison has wanted it. */
   public boolean onHistoryGone(long sequence) {
     boolean wasWanted = false;
     for (Copy copy : copies.values()) {
-      if (copy.awaitsHistory() && copy.next == sequence) {
-        copy.giveUp();
+      if (historyWanted(copy) == sequence) {
+        copy.comparison.skipNeeded();
         wasWanted = true;
       }
     }
     return wasWanted;
   }
 
+  /** A voter whose log has differed only in earlier entries may still cast right votes. */
+  private boolean stops(int receiver) {
+    Copy copy = copies.get(receiver);
+    boolean votes = link.sending().thresholds().r() > 0;
+    return copy != null
+        && copy.isConnected
+        && (votes ? copy.comparison.hasDifferentTail() : copy.comparison.objection() != null);
+  }
+
   private void updateRefusal() {
     Cluster receivers = link.receiving();
-    IntPredicate differs =
-        id -> copies.containsKey(id) && copies.get(id).isConnected && copies.get(id).difference > 0;
-    if (receivers.stakeOf(differs) < receivers.honestStake()) {
+    IntPredicate stops = this::stops;
+    if (receivers.stakeOf(stops) < receivers.honestStake()) {
       refusal = null;
     } else if (refusal == null) {
-      int receiver = IntStream.range(0, receivers.size()).filter(differs).findFirst().orElseThrow();
       refusal =
-          ("Entry %s of this sender's log differs from the copy of receiver %s of link %s, so the sender"
-                  + " has stopped. Either the copy is damaged, or one of the files was"
-                  + " replaced or restored from a backup. See"
-                  + " docs/troubleshooting.md#another-log")
-              .formatted(copies.get(receiver).difference, receiver, link.id());
+          describe(IntStream.range(0, receivers.size()).filter(stops).findFirst().orElseThrow())
+              + ", so the sender has stopped. Either the copy is damaged, or one of the files was"
+              + " replaced or restored from a backup. See docs/troubleshooting.md#another-log";
       LOG.error("{}", refusal);
     }
+  }
+
+  private String describe(int receiver) {
+    return "This sender's log differs from the copy of receiver %s of link %s %s"
+        .formatted(receiver, link.id(), copies.get(receiver).comparison.objection());
   }
 
   /** Returns why the sender has stopped, or null. Any thread may call this. */

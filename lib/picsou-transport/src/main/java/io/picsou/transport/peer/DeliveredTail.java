@@ -2,34 +2,46 @@ package io.picsou.transport.peer;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogTail;
+import io.picsou.core.vouch.RunningChecksum;
+import io.picsou.core.vouch.RunningChecksum.Conversion;
 import java.util.ArrayDeque;
 
 /**
- * The {@link LogTail} of what a receiver has delivered. It is computed only for a handshake, so
- * that delivery costs nothing. Only the driver thread may use this class once it has started.
- *
- * <p>A receiver starts with the tail in its offset, or with {@code picsou run} in its copy. It
- * keeps the tail up to date unless the senders vote.
+ * The {@link RunningChecksum} and the {@link LogTail} of what a receiver has delivered. The tail is
+ * computed only for a handshake. Only the driver thread may use this class once it has started,
+ * unless a method says otherwise.
  */
 public final class DeliveredTail {
   /** Further frames are dropped, because they would keep their memory in use. */
   private static final long MAX_BYTES = 1 << 20;
 
+  private final boolean sendersVote;
   private final ArrayDeque<Frame> recent = new ArrayDeque<>();
   private long recentBytes;
   private LogTail copy = LogTail.NONE;
+  private RunningChecksum checksum = RunningChecksum.after(0);
+  private volatile Conversion conversion = Conversion.NONE;
 
-  /** Sets the tail of the entries that the receiver has delivered before its start. */
-  public void continueCopy(LogTail tail) {
+  DeliveredTail(boolean sendersVote) {
+    this.sendersVote = sendersVote;
+  }
+
+  /** Describes the entries that the receiver has delivered before its start. */
+  public void continueCopy(LogTail tail, RunningChecksum delivered) {
     copy = tail;
+    checksum = delivered;
   }
 
-  /** Whether the receiver has started with a tail, which only the copy of a log file has. */
-  boolean continuesCopy() {
-    return !copy.equals(LogTail.NONE);
-  }
-
-  public void onDelivered(Frame frame) {
+  /**
+   * @param isLogFile whether the log has a fingerprint. The entries of other logs may change when
+   *     they are read again
+   */
+  public void onDelivered(Frame frame, boolean isLogFile) {
+    checksum = isLogFile ? checksum.append(frame) : RunningChecksum.after(frame.last());
+    if (sendersVote || !isLogFile) {
+      copy = LogTail.NONE; // A tail would stop a sender that the vote can outvote and report.
+      return;
+    }
     recent.add(frame);
     recentBytes += frame.sizeBytes();
     while (recent.size() > LogTail.MAX_ENTRIES || (recentBytes > MAX_BYTES && recent.size() > 1)) {
@@ -37,11 +49,37 @@ public final class DeliveredTail {
     }
   }
 
-  LogTail get() {
+  boolean isEmpty() {
+    return checksum.last() == 0 && copy.equals(LogTail.NONE);
+  }
+
+  /** Returns whether delivered entries are known that another log could contradict. */
+  boolean isComparable() {
+    return !checksum.isEmpty() || (!copy.equals(LogTail.NONE) && copy.last() <= checksum.last());
+  }
+
+  LogTail tail() {
     LogTail tail = copy;
     for (Frame frame : recent) {
       tail = tail.append(frame);
     }
     return tail;
+  }
+
+  RunningChecksum checksum() {
+    return checksum;
+  }
+
+  /** Adopts the origin of the senders' checksums, once in the life of the receiver. */
+  void adopt(Conversion toSenders) {
+    if (conversion.equals(Conversion.NONE)) {
+      conversion = toSenders;
+      checksum = toSenders.apply(checksum);
+    }
+  }
+
+  /** Returns what {@link #adopt} has adopted. Any thread may call this. */
+  public Conversion conversion() {
+    return conversion;
   }
 }

@@ -104,7 +104,7 @@ public final class PeerNetwork {
   private final CopyTails copyTails;
 
   /** Only a receiver uses these three. */
-  private final DeliveredTail deliveredTail = new DeliveredTail();
+  private final DeliveredTail deliveredTail;
 
   private final DeclaredEnds declaredEnds;
   private final TailApprovals tailApprovals;
@@ -150,9 +150,9 @@ public final class PeerNetwork {
             this::answerEnd);
     this.copyTails =
         new CopyTails(
-            identity.link(),
-            (id, entry) -> remotes.get(Peer.receiver(id)).sendTailDifference(entry));
-    this.tailApprovals = new TailApprovals(identity.link().sending());
+            identity.link(), (id, verdict) -> remotes.get(Peer.receiver(id)).send(verdict));
+    this.deliveredTail = new DeliveredTail(identity.link().sending().thresholds().r() > 0);
+    this.tailApprovals = new TailApprovals(identity.link(), deliveredTail);
     this.driver = driver;
     this.listener = listener;
     OutboxPool pool = new OutboxPool(identity.options().link().sendWindowBytes());
@@ -241,8 +241,12 @@ public final class PeerNetwork {
   /** Makes a session with a valid hello the current one of its peer. */
   void connected(RemotePeer remote, PeerSession session, Wire.Hello hello, long nowNanos) {
     compression.negotiate(session, hello);
-    if (!remote.isIncarnation(hello.getIncarnation())) {
+    boolean hasRestarted = !remote.isIncarnation(hello.getIncarnation());
+    if (hasRestarted) {
       admission.differences().onRestart(remote.peer());
+    }
+    if (remote.session() != null) {
+      tailApprovals.onDisconnected(remote.peer()); // The old connection has died unnoticed.
     }
     remote.connected(session, hello);
     connections++;
@@ -251,10 +255,13 @@ public final class PeerNetwork {
       copyTails.onConnected(remote.peer().replica(), hello);
     } else if (remote.peer().side() == Side.SENDING) {
       declaredEnds.onConnected(remote.peer().replica());
+      tailApprovals.onSenderConnected(remote.peer().replica(), hasRestarted);
       if (!hello.getApprovesTails()) {
         // A sender of release 1.9.0 compares nothing.
-        tailApprovals.onVerdict(remote.peer().replica(), 0);
+        tailApprovals.onVerdict(remote.peer().replica(), CopyVerdict.APPROVAL);
       }
+    } else {
+      tailApprovals.onPeerConnected(remote.peer().replica());
     }
     listener.greeted(HandshakeValidator.peer(hello), hello.getVouches());
   }
@@ -266,17 +273,19 @@ public final class PeerNetwork {
     if (wasConnected) {
       admission.onDisconnected(remote.peer(), nowNanos);
       copyTails.onDisconnected(remote.peer().replica());
+      tailApprovals.onDisconnected(remote.peer());
       listener.disconnected(remote.peer(), nowNanos);
     }
   }
 
   /** Returns the batch with which a receiver answers the hello of a caller. */
-  Wire.Batch helloReply() {
+  Wire.Batch helloReply(Peer caller) {
     Wire.Hello.Builder hello = identity.hello().toBuilder();
-    if (admission.required().length() > 0 || deliveredTail.continuesCopy()) {
-      LogTail tail = deliveredTail.get();
+    if (caller.side() == Side.SENDING && !deliveredTail.isEmpty()) {
+      LogTail tail = deliveredTail.tail();
       hello.setTailFirst(tail.first()).addAllTail(tail.checksums());
-      hello.setAwaitsTailApproval(tailApprovals.isWaiting());
+      hello.setChecksum(CopyVerdict.toWire(deliveredTail.checksum()));
+      hello.setAwaitsVerdict(tailApprovals.awaitsVerdictOf(caller.replica()));
     }
     return admission.withFingerprint(Wire.Batch.newBuilder().setHello(hello).build());
   }
@@ -384,8 +393,8 @@ public final class PeerNetwork {
         compression.count(batch.bytes(), batch.wireBytes());
       }
       handle(remote.peer(), batch.content(), nowNanos);
-      if (batch.tailDifference() != null && remote.peer().side() == Side.SENDING) {
-        tailApprovals.onVerdict(remote.peer().replica(), batch.tailDifference());
+      if (batch.verdict() != null && remote.peer().side() == Side.SENDING) {
+        tailApprovals.onVerdict(remote.peer().replica(), batch.verdict());
       }
       if (batch.logEnd() != null) {
         onLogEnd(remote.peer(), batch.logEnd());

@@ -47,7 +47,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
    *
    * @param fingerprint the fingerprint that it announces
    * @param logEnd the end of a log that it declares or answers, or null
-   * @param tailDifference the sender's verdict on the tail of the receiver's copy, or null
+   * @param verdict the sender's verdict on the receiver's copy, or null
    * @param bytes its size after decompression, which counts against the inbound budget
    * @param wireBytes its size on the wire
    * @param readAhead whether the next batch has already been requested
@@ -57,7 +57,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
       boolean ping,
       LogFingerprint fingerprint,
       Wire.LogEnd logEnd,
-      Long tailDifference,
+      CopyVerdict verdict,
       int bytes,
       int wireBytes,
       boolean readAhead) {
@@ -211,7 +211,7 @@ final class PeerSession implements ClientResponseObserver<Wire.Batch, Wire.Batch
             batch.getPing(),
             LogFingerprint.fromBytes(batch.getFingerprint().asReadOnlyByteBuffer()),
             batch.hasLogEnd() ? batch.getLogEnd() : null,
-            batch.hasTailDifference() ? batch.getTailDifference() : null,
+            batch.hasVerdict() ? CopyVerdict.of(batch.getVerdict()) : null,
             bytes,
             wireBytes,
             readAhead);

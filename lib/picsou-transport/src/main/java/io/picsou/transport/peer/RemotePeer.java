@@ -121,10 +121,10 @@ public final class RemotePeer {
     }
   }
 
-  /** Tells a connected receiver where the sender's log contradicts its tail, or 0. */
-  void sendTailDifference(long entry) {
+  /** Sends a verdict to a connected receiver, ahead of all queued messages. */
+  void send(CopyVerdict verdict) {
     if (session != null) {
-      session.send(Wire.Batch.newBuilder().setTailDifference(entry).build());
+      session.send(Wire.Batch.newBuilder().setVerdict(verdict.toWire()).build());
     }
   }
 

@@ -1,48 +1,140 @@
 package io.picsou.transport.peer;
 
 import io.picsou.core.cluster.Cluster;
+import io.picsou.core.cluster.Link;
+import io.picsou.core.protocol.Peer;
+import io.picsou.core.protocol.Side;
+import io.picsou.core.vouch.RunningChecksum;
+import io.picsou.core.vouch.RunningChecksum.Conversion;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
 
 /**
- * The senders that have {@link CopyTails compared} the end of a receiver's copy with their log. A
- * receiver that starts with a copy delivers nothing until they have a stake of r + 1. Its peers
- * could otherwise continue the copy with a log that was restored while it was offline.
+ * The senders that have {@link CopyTails compared} a receiver's copy with their log. The receiver
+ * delivers nothing until they have a stake of r + 1 whenever the log may have been replaced: after
+ * senders have restarted, and after it was <i>cut off</i>.
+ *
+ * <p>A receiver is cut off when it starts, and when it has lost all senders and a peer. Its peers
+ * may then have accepted a restored log, because their copies were shorter. Otherwise it has
+ * followed the same log as they have, so it also accepts a sender that can no longer compare it.
  *
  * <p>Only the driver thread may use this class once it has started, unless a method says otherwise.
  */
 public final class TailApprovals {
   private final Cluster senders;
+  private final int peers;
+  private final DeliveredTail copy;
+  private final BitSet connectedSenders = new BitSet();
+  private final BitSet connectedPeers = new BitSet();
   private final BitSet approvers = new BitSet();
   private final BitSet objectors = new BitSet();
+
+  /** The checksum that each sender was asked about. */
+  private final Map<Integer, RunningChecksum> asked = new HashMap<>();
+
+  /** What each approver with another origin reports. */
+  private final Map<Integer, Conversion> conversions = new HashMap<>();
+
+  private boolean isEnabled;
+  private boolean isCutOff = true;
   private volatile boolean isWaiting;
   private volatile String difference;
 
-  TailApprovals(Cluster senders) {
-    this.senders = senders;
+  TailApprovals(Link link, DeliveredTail copy) {
+    this.senders = link.sending();
+    this.peers = link.receiving().size() - 1;
+    this.copy = copy;
   }
 
-  /** Begins the wait. */
-  public void require() {
-    isWaiting = true;
+  /** Makes the receiver wait for approvals. Call it once the copy is described. */
+  public void enable() {
+    isEnabled = true;
+    onConnection();
   }
 
-  /** Takes the first entry in which a sender's log differs from the copy, or 0 for an approval. */
-  void onVerdict(int sender, long entry) {
-    if (!isWaiting || difference != null) {
+  /**
+   * @param hasRestarted whether it is another incarnation than the last one of this sender
+   */
+  void onSenderConnected(int sender, boolean hasRestarted) {
+    connectedSenders.set(sender);
+    asked.put(sender, copy.checksum());
+    if (hasRestarted) {
+      approvers.clear(sender);
+      objectors.clear(sender);
+      conversions.remove(sender);
+    }
+    if (hasRestarted || isCutOff) {
+      onConnection();
+    }
+    if (copy.checksum().last() == 0) {
+      onVerdict(sender, CopyVerdict.APPROVAL);
+    }
+  }
+
+  void onPeerConnected(int peer) {
+    connectedPeers.set(peer);
+    if (isCutOff) {
+      onConnection();
+    }
+  }
+
+  /** A sender that is not connected may have restarted with another log. */
+  private void onConnection() {
+    approvers.and(connectedSenders);
+    isWaiting |= isEnabled && copy.isComparable() && !isQuorum(approvers);
+    isCutOff &= isWaiting;
+  }
+
+  void onDisconnected(Peer peer) {
+    (peer.side() == Side.SENDING ? connectedSenders : connectedPeers).clear(peer.replica());
+    if (connectedSenders.isEmpty() && connectedPeers.cardinality() < peers) {
+      isCutOff = true;
+      approvers.clear();
+    }
+  }
+
+  /** Returns whether a sender that has just connected should send a verdict. */
+  boolean awaitsVerdictOf(int sender) {
+    return isEnabled && !approvers.get(sender);
+  }
+
+  void onVerdict(int sender, CopyVerdict verdict) {
+    RunningChecksum own = asked.get(sender);
+    if (difference != null || own == null) {
       return;
     }
-    approvers.set(sender, entry == 0);
-    objectors.set(sender, entry != 0);
-    if (senders.stakeOf(approvers::get) >= senders.honestStake()) {
+    String objection = verdict.objectionTo(own);
+    objectors.set(sender, objection != null);
+    approvers.set(sender, objection == null && !(verdict.abstains() && isCutOff));
+    if (isQuorum(approvers)) {
       isWaiting = false;
-    } else if (senders.stakeOf(objectors::get) >= senders.honestStake()) {
-      difference = "in entry " + entry;
+      isCutOff = false;
+    } else if (isWaiting && isQuorum(objectors)) {
+      difference = objection;
     }
+    RunningChecksum theirs = verdict.checksum();
+    if (objection == null && theirs != null && theirs.last() == own.last()) {
+      adoptIfAgreed(sender, Conversion.between(own, theirs));
+    }
+  }
+
+  /** A copy from release 1.9.0, or one that was filled by hand, has no checksum from entry 1. */
+  private void adoptIfAgreed(int sender, Conversion conversion) {
+    conversions.put(sender, conversion);
+    if (conversion.from() != conversion.to()
+        && senders.stakeOf(id -> conversion.equals(conversions.get(id))) >= senders.honestStake()) {
+      copy.adopt(conversion);
+    }
+  }
+
+  private boolean isQuorum(BitSet some) {
+    return senders.stakeOf(some::get) >= senders.honestStake();
   }
 
   /** Returns whether the copy may count as one of this sender's log. */
   public boolean isApprovedBy(int sender) {
-    return !isWaiting || approvers.get(sender);
+    return approvers.get(sender) || (!isWaiting && !objectors.get(sender));
   }
 
   /**

@@ -7,6 +7,7 @@ import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Header;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.core.vouch.RunningChecksum;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -118,6 +119,20 @@ public final class RecordDecoder {
       fingerprintText = text;
     }
     return fingerprint;
+  }
+
+  /**
+   * Returns the checksum of the entries before a record of a log file, and otherwise null.
+   *
+   * @throws InvalidRecordException if the header is invalid
+   */
+  public RunningChecksum checksumBefore(SinkRecord record) {
+    var header = record.headers().lastWithName(RunningChecksum.HEADER);
+    try {
+      return header == null ? null : RunningChecksum.parse(String.valueOf(header.value()));
+    } catch (IllegalArgumentException e) {
+      throw invalid(record, "has an invalid header " + header.key() + ": " + e.getMessage());
+    }
   }
 
   /** Identifies a record in a message by its topic, partition and offset. */

@@ -3,15 +3,16 @@ package io.picsou.connect.source.records;
 import io.picsou.common.connect.RecordSettings;
 import io.picsou.common.connect.TaskHost;
 import io.picsou.core.entry.Entry;
-import io.picsou.core.entry.EntryCodec;
 import io.picsou.core.entry.EntryHeaders;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Frames;
 import io.picsou.core.entry.Header;
 import io.picsou.core.vouch.LogFingerprint;
+import io.picsou.core.vouch.RunningChecksum;
 import io.picsou.etcd.replication.history.LogActivity;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -63,6 +64,9 @@ public final class RecordEncoder {
 
   private LogFingerprint fingerprint = LogFingerprint.UNKNOWN;
 
+  /** That of the encoded entries. It is null unless the log is a file. */
+  private RunningChecksum checksum;
+
   private final OffsetLink offsetLink;
   private final Map<String, String> sourcePartition;
 
@@ -106,10 +110,11 @@ public final class RecordEncoder {
         records.add(pack(part, offsets.after(part.last(), part.sizeBytes())));
         continue;
       }
-      for (Entry entry : part.entries()) {
-        long bytes = EntryCodec.encodedBytes(entry);
-        records.add(encode(entry, offsets.after(entry.sequence(), bytes)));
-      }
+      part.cut(
+          (sequence, bytes) -> sequence,
+          (sequence, bytes) -> 1,
+          (entry, sequence) ->
+              records.add(encode(entry, offsets.after(sequence, entry.sizeBytes()))));
     }
     if (frame.first() > before + 1) {
       records.get(0).headers().addString(EntryHeaders.GAP, Long.toString(before));
@@ -126,23 +131,34 @@ public final class RecordEncoder {
     }
   }
 
+  /** Sets the checksum of the entries before the following records, which may be null. */
+  public void continueChecksum(RunningChecksum before) {
+    checksum = before;
+  }
+
+  /** Returns the checksum of the entries that were encoded, or null. */
+  public RunningChecksum checksum() {
+    return checksum;
+  }
+
   /** See {@link LogActivity#lastActive}. */
   public long lastActive() {
     return activity.lastActive();
   }
 
   /** Converts one entry to a record. */
-  public SourceRecord encode(Entry entry, Map<String, ?> sourceOffset) {
+  private SourceRecord encode(Frame single, Map<String, ?> sourceOffset) {
+    Entry entry = single.entries().get(0);
     ConnectHeaders headers = headers(EntryHeaders.SEQUENCE, entry.sequence());
     for (Header header : entry.headers()) {
       headers.addString(EntryHeaders.OWN + header.name(), EntryHeaders.toText(header.value()));
     }
-    return record(entry.key(), entry.payload(), headers, sourceOffset);
+    return record(single, entry.key(), entry.payload(), headers, sourceOffset);
   }
 
   private SourceRecord pack(Frame entries, Map<String, ?> sourceOffset) {
     Object value = passesFrames ? entries : value(entries);
-    return record(null, value, headers(EntryHeaders.FRAME, entries.last()), sourceOffset);
+    return record(entries, null, value, headers(EntryHeaders.FRAME, entries.last()), sourceOffset);
   }
 
   /**
@@ -168,10 +184,27 @@ public final class RecordEncoder {
   }
 
   private SourceRecord record(
-      byte[] key, Object value, ConnectHeaders headers, Map<String, ?> sourceOffset) {
+      Frame entries,
+      byte[] key,
+      Object value,
+      ConnectHeaders headers,
+      Map<String, ?> sourceOffset) {
+    Map<String, ?> offset = sourceOffset;
+    if (checksum != null) {
+      if (checksum.last() != entries.first() - 1) {
+        checksum = RunningChecksum.after(entries.first() - 1);
+      }
+      if (identifiesLog) {
+        headers.addString(RunningChecksum.HEADER, checksum.toString());
+      }
+      checksum = checksum.append(entries);
+      Map<String, Object> longer = new HashMap<>(sourceOffset);
+      longer.put(OffsetChecksum.FIELD, checksum.toString());
+      offset = longer;
+    }
     return new SourceRecord(
         sourcePartition,
-        offsetLink.addTo(sourceOffset),
+        offsetLink.addTo(offset),
         topic,
         partition,
         Schema.OPTIONAL_BYTES_SCHEMA,

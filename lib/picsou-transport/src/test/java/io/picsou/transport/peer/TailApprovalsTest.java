@@ -1,0 +1,92 @@
+package io.picsou.transport.peer;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.picsou.core.cluster.Link;
+import io.picsou.core.protocol.Peer;
+import io.picsou.core.vouch.LogTail;
+import io.picsou.core.vouch.RunningChecksum;
+import io.picsou.transport.Loopback;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+class TailApprovalsTest {
+  private static final RunningChecksum COPY = new RunningChecksum(0, 100, 7);
+  private static final CopyVerdict SAME = new CopyVerdict(0, COPY, false);
+  private static final CopyVerdict OTHER =
+      new CopyVerdict(0, new RunningChecksum(0, 100, 8), false);
+  private static final CopyVerdict ABSTENTION = new CopyVerdict(0, null, true);
+
+  private final Link link = Loopback.link("approvals", 1, 3);
+  private final DeliveredTail copy = new DeliveredTail(false);
+  private final TailApprovals approvals = new TailApprovals(link, copy);
+
+  @BeforeEach
+  void start() {
+    copy.continueCopy(LogTail.NONE, COPY);
+    approvals.enable();
+    approvals.onPeerConnected(1);
+    approvals.onPeerConnected(2);
+    approvals.onSenderConnected(0, true);
+  }
+
+  @Test
+  void aReceiverThatHasStartedNeedsAComparison() {
+    approvals.onVerdict(0, ABSTENTION);
+    assertThat(approvals.isWaiting()).isTrue();
+
+    approvals.onVerdict(0, SAME);
+    assertThat(approvals.isWaiting()).isFalse();
+  }
+
+  @Test
+  void aReceiverThatWasCutOffTakesNothingFromItsPeersBeforeAComparison() {
+    approvals.onVerdict(0, SAME);
+    approvals.onDisconnected(Peer.sender(0));
+    approvals.onDisconnected(Peer.receiver(1));
+    assertThat(approvals.isWaiting()).isFalse();
+
+    approvals.onPeerConnected(1);
+    assertThat(approvals.isWaiting()).isTrue();
+    approvals.onSenderConnected(0, false);
+    assertThat(approvals.awaitsVerdictOf(0)).isTrue();
+    approvals.onVerdict(0, OTHER);
+
+    assertThat(approvals.difference()).isEqualTo("between entries 1 and 100");
+    assertThat(approvals.isWaiting()).isTrue();
+  }
+
+  @Test
+  void aReceiverThatKeptItsPeersAcceptsARestartedSenderThatCannotCompareIt() {
+    approvals.onVerdict(0, SAME);
+    approvals.onDisconnected(Peer.sender(0));
+    approvals.onSenderConnected(0, true);
+    assertThat(approvals.isWaiting()).isTrue();
+
+    approvals.onVerdict(0, ABSTENTION);
+    assertThat(approvals.isWaiting()).isFalse();
+  }
+
+  @Test
+  void oneLostConnectionCausesNoWait() {
+    approvals.onVerdict(0, SAME);
+
+    approvals.onDisconnected(Peer.receiver(1));
+    approvals.onPeerConnected(1);
+    approvals.onDisconnected(Peer.sender(0));
+    approvals.onSenderConnected(0, false);
+
+    assertThat(approvals.isWaiting()).isFalse();
+    assertThat(approvals.awaitsVerdictOf(0)).isFalse();
+  }
+
+  @Test
+  void aCopyAdoptsTheOriginOfTheSenders() {
+    RunningChecksum ofSender = new RunningChecksum(40, 100, 3);
+
+    approvals.onVerdict(0, new CopyVerdict(0, ofSender, false));
+
+    assertThat(copy.checksum()).isEqualTo(ofSender);
+    assertThat(copy.conversion().apply(COPY)).isEqualTo(ofSender);
+  }
+}
