@@ -130,6 +130,16 @@ class LinkSecurityTest {
         });
   }
 
+  @Test
+  void aCertificateWithTheSubjectOfItsAuthorityIsNotSelfSigned(@TempDir Path directory)
+      throws Exception {
+    TlsFiles issued = new TestCertificates(directory, "replica").of("a", 0);
+    settings.put(
+        "picsou.secret", Files.readString(issued.key()) + Files.readString(issued.certificate()));
+    assertThatThrownBy(() -> read(Side.SENDING))
+        .hasMessageContaining("that an authority has issued");
+  }
+
   @Property(seed = "1", tries = 100)
   void aSecretSurvivesWrappingButNotTruncation(@ForAll @IntRange(min = 1, max = 99) int percent) {
     int cut = SECRET.length() * percent / 100;

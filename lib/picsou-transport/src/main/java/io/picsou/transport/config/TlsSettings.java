@@ -4,6 +4,7 @@ import io.picsou.common.tls.StoreSettings;
 import io.picsou.common.tls.TlsLoader;
 import io.picsou.transport.TlsFiles;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import org.apache.kafka.common.config.AbstractConfig;
@@ -79,7 +80,7 @@ public final class TlsSettings {
       X509Certificate[] chain = new TlsLoader(stores, null, null, null).own().chain();
       if (chain.length > 1) {
         problem = "has several certificates";
-      } else if (!chain[0].getIssuerX500Principal().equals(chain[0].getSubjectX500Principal())) {
+      } else if (!isSelfSigned(chain[0])) {
         problem = "has a certificate that an authority has issued";
       } else {
         return stores;
@@ -96,6 +97,16 @@ public final class TlsSettings {
         secret,
         "%s. It must be a private key with its self-signed certificate, as this command prints them: %s"
             .formatted(problem, LinkKeys.CREATE_SECRET));
+  }
+
+  /** Equal names prove nothing, because an authority can issue a certificate with its own. */
+  private static boolean isSelfSigned(X509Certificate certificate) {
+    try {
+      certificate.verify(certificate.getPublicKey());
+      return true;
+    } catch (GeneralSecurityException e) {
+      return false;
+    }
   }
 
   private static Path path(AbstractConfig config, String key) {
