@@ -2,8 +2,10 @@ package io.picsou.runner;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.ServiceLoader;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.connect.connector.Connector;
 import org.apache.kafka.connect.sink.SinkConnector;
 import org.apache.kafka.connect.source.SourceConnector;
@@ -12,7 +14,7 @@ import org.apache.kafka.connect.source.SourceConnector;
  * Finds a connector's class by its full name or, as a Connect worker does, by its simple name with
  * or without "Connector" at the end. Immutable and thread-safe.
  */
-final class ConnectorClasses {
+public final class ConnectorClasses {
   private static final String SUFFIX = "Connector";
 
   private final List<Class<? extends Connector>> installed;
@@ -27,6 +29,25 @@ final class ConnectorClasses {
     ServiceLoader.load(SourceConnector.class).stream().forEach(each -> found.add(each.type()));
     ServiceLoader.load(SinkConnector.class).stream().forEach(each -> found.add(each.type()));
     return new ConnectorClasses(found);
+  }
+
+  /**
+   * Returns those of a connector's settings that it defines as passwords. There are none if its
+   * class cannot be used, which {@link Pipeline#start} reports.
+   */
+  public static List<String> passwordSettings(Map<String, String> settings) {
+    try {
+      Class<?> type = installed().find(settings.getOrDefault(ConnectorFile.CONNECTOR_CLASS, ""));
+      if (!(type.getDeclaredConstructor().newInstance() instanceof Connector connector)) {
+        return List.of();
+      }
+      return connector.config().configKeys().values().stream()
+          .filter(key -> key.type == ConfigDef.Type.PASSWORD && settings.containsKey(key.name))
+          .map(key -> key.name)
+          .toList();
+    } catch (ReflectiveOperationException | LinkageError e) {
+      return List.of();
+    }
   }
 
   /**

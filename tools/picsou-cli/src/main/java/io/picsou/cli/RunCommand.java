@@ -5,6 +5,7 @@ import io.picsou.cli.process.Interruption;
 import io.picsou.cli.process.SettingWarnings;
 import io.picsou.cli.process.StopConditions;
 import io.picsou.cli.process.TransferSummary;
+import io.picsou.runner.ConnectorClasses;
 import io.picsou.runner.ConnectorFile;
 import io.picsou.runner.InvalidConfigurationException;
 import io.picsou.runner.Pipeline;
@@ -168,14 +169,18 @@ final class RunCommand implements Callable<Integer> {
     return read;
   }
 
-  /** Replaces references to Kafka's own config providers, as a worker would. */
+  /**
+   * Replaces references to Kafka's own config providers, as a worker would. A password must not
+   * keep any other reference, because that text would be easy to guess.
+   */
   private static ConnectorFile resolved(ConnectorFile file) {
+    String origin = file.origin() + ": ";
+    String remedy = "picsou run has the providers env, file and directory";
     Map<String, String> settings = new HashMap<>(file.settings());
-    settings.replaceAll((name, value) ->
-        Secrets.resolve(
-            file.origin() + ": " + name,
-            value,
-            "picsou run has the providers env, file and directory"));
+    settings.replaceAll((name, value) -> Secrets.resolveKnown(origin + name, value, remedy));
+    for (String name : ConnectorClasses.passwordSettings(settings)) {
+      settings.put(name, Secrets.resolve(origin + name, file.settings().get(name), remedy));
+    }
     return new ConnectorFile(file.origin(), settings);
   }
 

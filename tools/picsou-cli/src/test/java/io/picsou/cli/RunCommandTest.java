@@ -19,6 +19,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RunCommandTest {
   private static final String SOURCE = FakeConnectors.Source.class.getName();
@@ -68,6 +70,37 @@ class RunCommandTest {
     assertThat(err.toString()).contains("topics: the config provider has no value");
     assertThat(run(source(), sink, "--until-idle=0.2")).isZero();
     assertThat(FakeConnectors.probe("sink").values).hasSize(3);
+  }
+
+  @Test
+  void aReferenceToAnUnknownProviderStaysUnchanged() throws IOException {
+    Path source =
+        file(
+            "file.properties",
+            "name=lines",
+            "connector.class=FileSource",
+            "topic=t",
+            "rsm.id=a",
+            "file.format=lines",
+            "file.path=" + file("${name:key}.log", "one line"));
+    String copy = "${name:path:key}-${file:" + file("values", "suffix=copy") + ":suffix}";
+
+    assertThat(run(source, fileSink(copy, "file.format=lines"), "--until-idle=0.2")).isZero();
+    assertThat(directory.resolve("${name:path:key}-copy")).hasContent("one line");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "PicsouSink, picsou.secret, ${vault:link:secret}",
+    "PicsouSource, picsou.ssl.keystore.password, ${vault:store}",
+    "EtcdSink, etcd.password, prefix-${vault:etcd}"
+  })
+  void aPasswordMustNotReferToAnUnknownProvider(String type, String setting, String value)
+      throws IOException {
+    assertThat(run(file("secret", "name=x", "connector.class=" + type, setting + "=" + value)))
+        .isEqualTo(2);
+    assertThat(err.toString())
+        .contains(setting + ": only the workers have the config provider 'vault'");
   }
 
   @Test

@@ -61,6 +61,17 @@ public final class Secrets {
         .replaceAll(reference -> Matcher.quoteReplacement(lookUp(setting, reference, remedy)));
   }
 
+  /** Like {@link #resolve}, but leaves references to unknown providers, as a worker does. */
+  public static String resolveKnown(String setting, String value, String remedy) {
+    return ConfigTransformer.DEFAULT_PATTERN
+        .matcher(value)
+        .replaceAll(reference ->
+            Matcher.quoteReplacement(
+                PROVIDERS.containsKey(reference.group(1))
+                    ? lookUp(setting, reference, remedy)
+                    : reference.group()));
+  }
+
   private static String lookUp(String setting, MatchResult reference, String remedy) {
     String name = reference.group(1);
     String problem = "only the workers have the config provider '%s'".formatted(name);
