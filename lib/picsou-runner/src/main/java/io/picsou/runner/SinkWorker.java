@@ -185,6 +185,10 @@ final class SinkWorker extends Worker {
       SinkRecord last = records.get(records.size() - 1);
       Subscription subscription =
           subscriptions.get(new TopicPartition(last.topic(), last.kafkaPartition()));
+      // A sender reads again only what a quorum of receivers already has.
+      if (!(task instanceof LinkTask)) {
+        subscription.noteReplayed(records);
+      }
       subscription.seek(last.kafkaOffset() + 1);
       uncommittedBytes += Batch.bytes(records);
       put.addAndGet(subscription.topic().count(records));
@@ -221,10 +225,12 @@ final class SinkWorker extends Worker {
       if (subscription != null) {
         long offset = Math.min(entry.getValue().offset(), subscription.position());
         confirmed.addAndGet(subscription.topic().count(subscription.confirmed(), offset));
+        long replayed = subscription.confirmReplayed(offset);
         confirmedEntries.addAndGet(
-            subscription.topic().entriesBetween(subscription.confirmed(), offset));
+            replayed + subscription.topic().entriesBetween(subscription.confirmed(), offset));
         // Only heartbeats follow the end of a topic, and they do not extend the time.
-        if (subscription.confirmed() < Math.min(offset, subscription.topic().end())) {
+        if (replayed > 0
+            || subscription.confirmed() < Math.min(offset, subscription.topic().end())) {
           timer.onConfirmed();
         }
         advanced |= subscription.confirm(offset);

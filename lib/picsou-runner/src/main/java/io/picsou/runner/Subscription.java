@@ -29,6 +29,9 @@ final class Subscription {
   /** The replays that the sink may continue, the latest first. */
   private final Deque<BackgroundReplay> replays = new ArrayDeque<>();
 
+  /** The ascending offsets of the replayed records that the sink has taken, but not confirmed. */
+  private final Deque<Long> replayed = new ArrayDeque<>();
+
   private volatile long confirmed;
   private volatile boolean abandoned;
 
@@ -110,6 +113,27 @@ final class Subscription {
   /** Returns the offset before which all records are durable in this sink. */
   long confirmed() {
     return confirmed;
+  }
+
+  /** Notes which of the records at the position come from a replay. Each has one entry. */
+  void noteReplayed(List<SinkRecord> records) {
+    while (!replayed.isEmpty() && replayed.getLast() >= position) {
+      replayed.removeLast();
+    }
+    long held = topic.firstHeld();
+    records.stream()
+        .map(SinkRecord::kafkaOffset)
+        .takeWhile(offset -> offset < held)
+        .forEach(replayed::addLast);
+  }
+
+  /** Forgets the noted records before an offset, and returns their number. */
+  int confirmReplayed(long offset) {
+    int before = replayed.size();
+    while (!replayed.isEmpty() && replayed.getFirst() < offset) {
+      replayed.removeFirst();
+    }
+    return before - replayed.size();
   }
 
   /** Confirms all records before an offset. Returns whether the confirmed offset advanced. */

@@ -17,6 +17,8 @@ import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Copies a text file with the real connectors, whose records the pipeline may pack. */
 class PackingTest {
@@ -61,6 +63,25 @@ class PackingTest {
     assertThat(copyMoreLines(unpacked, fileSink()).get(0).records()).isEqualTo(LINES);
   }
 
+  @ParameterizedTest
+  @CsvSource({"true, 0", "false, 0", "true, 10", "false, 10"})
+  void entriesThatALostCopyGetsAgainAreCounted(String packed, int newLines) throws IOException {
+    ConnectorFile source = source(Map.of("records.packed", packed));
+    copyMoreLines(source, fileSink());
+    Files.delete(directory.resolve("sink"));
+    Files.writeString(directory.resolve("source"), "new\n".repeat(newLines), APPEND);
+
+    Pipeline pipeline = start(source, fileSink());
+    try (pipeline) {
+      await()
+          .atMost(Duration.ofSeconds(10))
+          .until(() -> pipeline.transferredEntries() >= LINES + newLines && pipeline.drained());
+    }
+    assertThat(directory.resolve("sink")).hasSameBinaryContentAs(directory.resolve("source"));
+    assertThat(pipeline.transferredEntries()).isEqualTo(LINES + newLines);
+    assertThat(pipeline.transferTime()).isPositive();
+  }
+
   @Test
   void aLinkWithASmallWindowCarriesPackedRecords() throws IOException {
     Map<String, String> link = new HashMap<>();
@@ -92,9 +113,7 @@ class PackingTest {
         IntStream.range(written, written + LINES).mapToObj(i -> "line " + i).toList();
     written += LINES;
     Files.write(directory.resolve("source"), lines, CREATE, APPEND);
-    Pipeline pipeline =
-        Pipeline.start(
-            List.of(files), PipelineOptions.of(directory.resolve("offsets")), failure -> {});
+    Pipeline pipeline = start(files);
     try (pipeline) {
       await()
           .atMost(Duration.ofSeconds(30))
@@ -104,6 +123,11 @@ class PackingTest {
     assertThat(directory.resolve("sink")).hasSameBinaryContentAs(directory.resolve("source"));
     assertThat(pipeline.transferredEntries()).isEqualTo(LINES);
     return pipeline.progress();
+  }
+
+  private Pipeline start(ConnectorFile... files) {
+    return Pipeline.start(
+        List.of(files), PipelineOptions.of(directory.resolve("offsets")), failure -> {});
   }
 
   /** The offsets file keeps the offset of the first record for replays. */
