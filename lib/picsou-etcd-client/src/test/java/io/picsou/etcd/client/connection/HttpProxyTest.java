@@ -110,7 +110,8 @@ class HttpProxyTest {
         KvClient client = client(refusing, uncertain)) {
       assertThat(client.callOnce("writing", TxnRequest.getDefaultInstance())).isEmpty();
 
-      assertThat(refusing.asked).hasValue(1);
+      // It is asked again if the other endpoint is slow to connect.
+      assertThat(refusing.asked).hasPositiveValue();
       assertThat(uncertain.asked).hasValue(1);
     }
   }
