@@ -7,6 +7,7 @@ import io.picsou.connect.source.monitor.SendChecks;
 import io.picsou.connect.source.records.OffsetFormat;
 import io.picsou.connect.source.records.RecordEncoder;
 import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.Frame;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -116,7 +117,11 @@ class SendChecksTest {
 
   private static SourceRecord unchecked(long sequence, byte[] key, byte[] payload) {
     return new RecordEncoder(config(Map.of()), "a", 0, RecordEncoder.PACKED_BYTES)
-        .encode(new Entry(sequence, key, payload, List.of()), OffsetFormat.offset(sequence));
+        .encode(
+            Frame.of(List.of(new Entry(sequence, key, payload, List.of()))),
+            sequence - 1,
+            (last, bytes) -> OffsetFormat.offset(last))
+        .get(0);
   }
 
   private static SourceRecord record(SendChecks checks, long sequence, byte[] key, byte[] payload) {

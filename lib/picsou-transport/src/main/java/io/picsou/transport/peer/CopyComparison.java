@@ -6,7 +6,8 @@ import io.picsou.core.vouch.RunningChecksum;
 
 /**
  * Compares one receiver's copy with a sender's log. The running checksums decide if they have the
- * same origin. Otherwise only the tail of the copy can be compared.
+ * same origin. Otherwise the tail of the copy is compared, and so is its checksum if the sender
+ * passes all entries that it covers.
  *
  * <p>A sender that has passed the end of the copy computes its checksum from a later one. It needs
  * only entries that the receiver needs too, so the log may be trimmed up to the end of the copy.
@@ -30,6 +31,9 @@ final class CopyComparison {
   /** Whether the log lacks the next of those entries. Its source may still write it again. */
   private boolean isGone;
 
+  /** The entries after the origin of the copy's checksum, as far as they were seen. */
+  private RunningChecksum sinceOrigin;
+
   /** The checksum of the log at the end of the copy, or null. */
   private RunningChecksum own;
 
@@ -38,6 +42,7 @@ final class CopyComparison {
     this.copy = copy;
     this.index = index;
     this.nextInTail = tail.first();
+    this.sinceOrigin = RunningChecksum.after(copy.origin());
     RunningChecksum latest = index.latest();
     this.hasSameOrigin = latest != null && latest.origin() == copy.origin() && !copy.isEmpty();
     if (latest != null && copy.last() > 0 && copy.last() >= latest.origin()) {
@@ -60,6 +65,13 @@ final class CopyComparison {
     if (isTailOpen() && entries.first() <= tail.last() && entries.last() >= nextInTail) {
       difference = tail.firstDifference(entries);
       nextInTail = entries.last() + 1;
+    }
+    if (!hasSameOrigin && entries.first() <= sinceOrigin.last() + 1) {
+      sinceOrigin = sinceOrigin.append(entries, Math.min(end(), entries.last()));
+    }
+    if (sinceOrigin.contradicts(copy)) {
+      own = sinceOrigin;
+      afterCopy = null;
     }
     if (afterCopy == null || entries.last() < end() || entries.first() > afterCopy.last() + 1) {
       return;

@@ -74,6 +74,21 @@ class CopyComparisonTest {
   }
 
   @Test
+  void aSenderThatReadsItsLogAgainComparesAChecksumOfAnyOrigin() {
+    RunningChecksum copy = RunningChecksum.after(50).append(log(0), 150);
+    for (int changed : new int[] {0, 51, 120, 151}) {
+      ChecksumIndex index = new ChecksumIndex();
+      index.add(START);
+      CopyComparison comparison = new CopyComparison(LogTail.NONE, copy, index);
+
+      comparison.add(log(changed));
+
+      assertThat(comparison.verdict().objectionTo(copy))
+          .isEqualTo(changed > 50 && changed <= 150 ? "between entries 51 and 150" : null);
+    }
+  }
+
+  @Test
   void theIndexIsBoundedAndKeepsTheEndOfTheLog() {
     ChecksumIndex index = new ChecksumIndex();
     RunningChecksum all = START;
