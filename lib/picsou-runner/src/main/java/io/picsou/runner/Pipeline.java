@@ -164,6 +164,13 @@ public final class Pipeline implements AutoCloseable {
     log.debug("{} failed", connector, cause);
     Failure failure = new Failure(connector, cause);
     failures.add(failure);
+    for (SourceWorker source : sources) {
+      if (links.containsKey(source.name())
+          && sinks.stream()
+              .anyMatch(sink -> sink.name().equals(connector) && sink.reads(source.ownTopic()))) {
+        links.get(source.name()).onSinkFailure();
+      }
+    }
     onFailure.accept(failure);
     if (workers().allMatch(Worker::failed)) {
       ended.countDown();

@@ -69,6 +69,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
   private volatile DurablePrefix durable;
   private volatile MetricRegistration linkMetrics = MetricRegistration.NONE;
   private volatile Receiver receiver;
+  private volatile boolean hasFailedSink;
 
   /** Called by the worker. */
   public PicsouSourceTask() {
@@ -150,6 +151,15 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
     return reason != null || current.hasMetSender()
         ? reason
         : "no sender of link " + link.link().id() + " has connected yet";
+  }
+
+  @Override
+  public void onSinkFailure() {
+    hasFailedSink = true;
+    Receiver current = receiver;
+    if (current != null) {
+      current.withdrawCopy();
+    }
   }
 
   @Override
@@ -249,6 +259,9 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
             opener.open(link, storedChecksum, copy, LogTail.parse(copyTail.apply(delivered)));
         linkMetrics = WorkerMetrics.register(SourceTaskContext.class, context, opened.metrics());
         receiver = opened;
+        if (hasFailedSink) {
+          opened.withdrawCopy();
+        }
         if (stopped.getCount() == 0) {
           opened.close();
         }

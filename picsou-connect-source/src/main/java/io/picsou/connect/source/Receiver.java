@@ -43,6 +43,9 @@ interface Receiver extends AutoCloseable {
     return checksum;
   }
 
+  /** See {@link ReceiverEndpoint#withdrawCopy}. */
+  default void withdrawCopy() {}
+
   /** Returns where the senders' log differs from the copy, or null. */
   default String copyDifference() {
     return null;
@@ -105,6 +108,11 @@ interface Receiver extends AutoCloseable {
       @Override
       public RunningChecksum align(RunningChecksum checksum) {
         return endpoint.align(checksum);
+      }
+
+      @Override
+      public void withdrawCopy() {
+        endpoint.withdrawCopy();
       }
 
       @Override

@@ -153,6 +153,20 @@ class UntilIdleIT {
   }
 
   @Test
+  void aSenderFailsIfTheOnlyCopyWasDeleted() throws IOException {
+    receiverCount = 1;
+    Files.writeString(directory.resolve("a.txt"), "order\n".repeat(1_000));
+    runBoth();
+    Files.delete(directory.resolve("b.txt"));
+    Files.delete(directory.resolve("b.txt.checkpoint"));
+
+    CompletableFuture<String> receiver = CompletableFuture.supplyAsync(() -> runReceiver(1));
+
+    assertThat(run(1, reader(), sender(), "a.offsets")).contains("receiver 0 has");
+    assertThat(receiver.join()).contains("writer");
+  }
+
+  @Test
   void acknowledgmentsWithinALargeBlockAreProgress() throws IOException {
     Files.writeString(directory.resolve("a.txt"), ("x".repeat(999) + "\n").repeat(700));
     receiverCount = 1;

@@ -50,6 +50,9 @@ public interface LinkTask {
    */
   default void continueCopy(LongFunction<String> fingerprint, LongFunction<String> tail) {}
 
+  /** Tells a receiver that a sink of its topic has failed. Any thread may call this. */
+  default void onSinkFailure() {}
+
   /** Returns why a sender's acknowledgments do not count, or null. Any thread may call this. */
   default String logRefusal() {
     return null;

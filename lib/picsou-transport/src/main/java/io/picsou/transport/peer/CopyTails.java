@@ -193,6 +193,11 @@ public final class CopyTails {
     return wasWanted;
   }
 
+  /** Returns whether a receiver's copy was found to differ, even if it has disconnected since. */
+  boolean differs(int receiver) {
+    return copies.containsKey(receiver) && copies.get(receiver).comparison.objection() != null;
+  }
+
   /** A voter whose log has differed only in earlier entries may still cast right votes. */
   private boolean stops(int receiver) {
     Copy copy = copies.get(receiver);

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.function.IntPredicate;
 
 /**
  * A sender's declaration that its log ends, and the receivers' answers (docs/protocol.md, "The end
@@ -16,7 +17,8 @@ import java.util.OptionalLong;
  * <p>The sender repeats the declaration on each connection, and withdraws it if the log grows. It
  * waits for all connected receivers, so that a lagging one can catch up. It also waits for the
  * receivers that it has never reached, during its first connect timeout and until it has reached
- * one.
+ * one. Until any receiver has confirmed an end, it also waits for those that have left without a
+ * complete copy.
  */
 public final class EndDeclaration {
   /** The reason is null once the receivers have confirmed the end. */
@@ -24,10 +26,16 @@ public final class EndDeclaration {
 
   private final Collection<RemotePeer> receivers;
   private final Map<Peer, Wire.LogEnd> answers = new HashMap<>();
+  private final IntPredicate mayHaveFinished;
+  private boolean wasConfirmed;
   private OptionalLong end = OptionalLong.empty();
   private volatile Outcome outcome = new Outcome(end, null);
 
-  EndDeclaration(Collection<RemotePeer> receivers) {
+  /**
+   * @param mayHaveFinished selects the receivers whose copies other senders may have completed
+   */
+  EndDeclaration(Collection<RemotePeer> receivers, IntPredicate mayHaveFinished) {
+    this.mayHaveFinished = mayHaveFinished;
     this.receivers = receivers;
   }
 
@@ -55,6 +63,7 @@ public final class EndDeclaration {
   /** Ignores an answer that goes back, so that a Byzantine receiver cannot feign progress. */
   void onAnswer(Peer receiver, Wire.LogEnd answer) {
     if (end.equals(OptionalLong.of(answer.getLast()))) {
+      wasConfirmed |= answer.getConfirmed();
       answers.merge(
           receiver, answer, (old, next) -> next.getDurable() >= old.getDurable() ? next : old);
     }
@@ -75,10 +84,11 @@ public final class EndDeclaration {
     List<String> waiting = new ArrayList<>();
     for (RemotePeer receiver : receivers) {
       Wire.LogEnd answer = answers.getOrDefault(receiver.peer(), Wire.LogEnd.getDefaultInstance());
+      boolean isExcused =
+          !receiver.isConnected()
+              && (wasConfirmed || mayHaveFinished.test(receiver.peer().replica()));
       boolean isAwaited =
-          receiver.isConnected()
-              ? receiver.confirmsEnd()
-              : awaitsNewcomers && !receiver.wasEverConnected();
+          receiver.wasEverConnected() ? receiver.confirmsEnd() && !isExcused : awaitsNewcomers;
       if (isAwaited && !answer.getConfirmed()) {
         waiting.add(receiver.peer() + " " + describe(answer));
       }
@@ -92,7 +102,7 @@ public final class EndDeclaration {
     }
     return answer.getDurable() < answer.getLast()
         ? "has the entries up to %s of %s".formatted(answer.getDurable(), answer.getLast())
-        : "has a copy that differs from this log, or continues after its last entry, "
+        : "has a copy that has failed, differs from this log, or continues after its last entry, "
             + answer.getLast();
   }
 

@@ -99,7 +99,7 @@ public final class PeerNetwork {
   private final SenderAdmission admission;
 
   /** Only a sender uses these two. */
-  private final EndDeclaration ownEnd = new EndDeclaration(remotes.values());
+  private final EndDeclaration ownEnd;
 
   private final CopyTails copyTails;
 
@@ -151,6 +151,9 @@ public final class PeerNetwork {
     this.copyTails =
         new CopyTails(
             identity.link(), (id, verdict) -> remotes.get(Peer.receiver(id)).send(verdict));
+    this.ownEnd =
+        new EndDeclaration(
+            remotes.values(), id -> identity.link().sending().size() > 1 && !copyTails.differs(id));
     this.deliveredTail = new DeliveredTail(identity.link().sending().thresholds().r() > 0);
     this.tailApprovals = new TailApprovals(identity.link(), deliveredTail);
     this.driver = driver;
