@@ -11,6 +11,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.core.vouch.LogTail;
 import io.picsou.core.vouch.RunningChecksum;
+import io.picsou.core.vouch.SenderOrigins;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.endpoint.SenderEndpoint;
 import java.time.Duration;
@@ -245,7 +246,8 @@ class DifferingLogsIT {
             Loopback.options(),
             LogFingerprint.UNKNOWN,
             tail,
-            RunningChecksum.after(2_500));
+            RunningChecksum.after(2_500),
+            SenderOrigins.NONE);
 
     for (int replica = 0; replica < 3; replica++) {
       SenderEndpoint sender = open(replica);

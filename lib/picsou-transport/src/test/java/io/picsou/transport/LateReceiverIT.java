@@ -9,6 +9,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.core.vouch.LogTail;
 import io.picsou.core.vouch.RunningChecksum;
+import io.picsou.core.vouch.SenderOrigins;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import io.picsou.transport.endpoint.SenderEndpoint;
 import java.time.Duration;
@@ -55,7 +56,13 @@ class LateReceiverIT {
     LogTail tail = LogTail.NONE.append(LOG.slice(1, COPIED));
     receiver =
         ReceiverEndpoint.open(
-            link, 0, Loopback.options(), fingerprint(), tail, checksum(LOG, delivered));
+            link,
+            0,
+            Loopback.options(),
+            fingerprint(),
+            tail,
+            checksum(LOG, delivered),
+            SenderOrigins.NONE);
   }
 
   private void start(long delivered, long senderAfter) {

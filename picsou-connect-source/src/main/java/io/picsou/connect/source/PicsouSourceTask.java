@@ -14,6 +14,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.core.vouch.LogTail;
 import io.picsou.core.vouch.RunningChecksum;
+import io.picsou.core.vouch.SenderOrigins;
 import io.picsou.transport.endpoint.LinkConfig;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -61,7 +62,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
   private final CountDownLatch stopped = new CountDownLatch(1);
   private LongFunction<String> copyFingerprint = last -> LogFingerprint.UNKNOWN.toString();
   private OffsetTail offsetTail;
-  private RunningChecksum storedChecksum;
+  private OffsetChecksum storedChecksum;
   private LongFunction<String> copyTail = last -> offsetTail.get().toString();
   private LinkConfig link;
   private long startedNanos;
@@ -93,7 +94,9 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
     Map<String, Object> offset = OffsetLink.of(config).resumeFrom(stored);
     delivered = OffsetFormat.sequence(offset);
     offsetTail = new OffsetTail(offset);
-    storedChecksum = OffsetChecksum.of(offset).orElse(RunningChecksum.after(delivered));
+    storedChecksum =
+        OffsetChecksum.of(offset)
+            .orElse(new OffsetChecksum(RunningChecksum.after(delivered), SenderOrigins.NONE));
     durable = new DurablePrefix(delivered);
     startedNanos = nanoTime.getAsLong();
     startWriting(config, props, rsm, task);
@@ -225,7 +228,8 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
       boolean isLogFile = current.fingerprint().length() > 0;
       if (isLogFile) {
         encoder.continueChecksum(
-            current.align(Objects.requireNonNullElse(encoder.checksum(), storedChecksum)));
+            Objects.requireNonNullElse(encoder.checksum(), storedChecksum.checksum()));
+        encoder.storeOrigins(current.senderOrigins());
       }
       boolean storesTail = isLogFile && isInWorker(); // picsou run reads it from the copy itself.
       if (storesTail) {

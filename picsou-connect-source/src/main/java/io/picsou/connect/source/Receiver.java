@@ -1,10 +1,11 @@
 package io.picsou.connect.source;
 
 import io.picsou.common.metrics.MetricGroup;
+import io.picsou.connect.source.records.OffsetChecksum;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.core.vouch.LogTail;
-import io.picsou.core.vouch.RunningChecksum;
+import io.picsou.core.vouch.SenderOrigins;
 import io.picsou.transport.endpoint.LinkConfig;
 import io.picsou.transport.endpoint.ReceiverEndpoint;
 import java.time.Duration;
@@ -17,7 +18,7 @@ interface Receiver extends AutoCloseable {
   /** Opens a receiver. */
   @FunctionalInterface
   interface Opener {
-    Receiver open(LinkConfig config, RunningChecksum delivered, LogFingerprint copy, LogTail tail);
+    Receiver open(LinkConfig config, OffsetChecksum delivered, LogFingerprint copy, LogTail tail);
   }
 
   Frame poll(Duration timeout) throws InterruptedException;
@@ -38,9 +39,9 @@ interface Receiver extends AutoCloseable {
     return LogFingerprint.UNKNOWN;
   }
 
-  /** See {@link ReceiverEndpoint#align}. */
-  default RunningChecksum align(RunningChecksum checksum) {
-    return checksum;
+  /** See {@link ReceiverEndpoint#senderOrigins}. */
+  default SenderOrigins senderOrigins() {
+    return SenderOrigins.NONE;
   }
 
   /** See {@link ReceiverEndpoint#withdrawCopy}. */
@@ -65,10 +66,16 @@ interface Receiver extends AutoCloseable {
 
   /** Opens a real endpoint. */
   static Receiver open(
-      LinkConfig config, RunningChecksum delivered, LogFingerprint copy, LogTail tail) {
+      LinkConfig config, OffsetChecksum delivered, LogFingerprint copy, LogTail tail) {
     ReceiverEndpoint endpoint =
         ReceiverEndpoint.open(
-            config.link(), config.replica(), config.options(), copy, tail, delivered);
+            config.link(),
+            config.replica(),
+            config.options(),
+            copy,
+            tail,
+            delivered.checksum(),
+            delivered.senders());
     return new Receiver() {
       @Override
       public Frame poll(Duration timeout) throws InterruptedException {
@@ -106,8 +113,8 @@ interface Receiver extends AutoCloseable {
       }
 
       @Override
-      public RunningChecksum align(RunningChecksum checksum) {
-        return endpoint.align(checksum);
+      public SenderOrigins senderOrigins() {
+        return endpoint.senderOrigins();
       }
 
       @Override

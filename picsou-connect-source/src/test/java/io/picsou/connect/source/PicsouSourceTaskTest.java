@@ -354,7 +354,7 @@ class PicsouSourceTaskTest {
     PicsouSourceTask task =
         new PicsouSourceTask(
             (link, after, copy, tail) -> {
-              openedAt.add(after.last());
+              openedAt.add(after.checksum().last());
               openedWith = tail;
               return receiver;
             },

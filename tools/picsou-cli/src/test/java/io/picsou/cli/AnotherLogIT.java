@@ -31,6 +31,7 @@ class AnotherLogIT {
   private final int port = LocalPorts.next(1).get(0);
 
   @TempDir private Path directory;
+  private Map<String, String> logSettings = Map.of();
   private Map<String, String> copySettings = Map.of();
   private Map<String, String> linkSettings = Map.of();
 
@@ -164,25 +165,43 @@ class AnotherLogIT {
     assertThat(directory.resolve("restored.copy")).hasContent(original);
   }
 
-  @Test
-  void aLinkWhoseOffsetsHaveNoChecksumsGainsThem() throws IOException {
-    String original = "shared\n".repeat(2_000) + "lost\n" + "healthy\n".repeat(20);
+  /** The checksum of a rotated log then begins at the offset. */
+  @ParameterizedTest
+  @CsvSource({"true, true", "true, false", "false, true", "false, false"})
+  void aLinkWhoseOffsetsHaveNoChecksumsGainsThem(boolean isRotated, boolean hasOffsets)
+      throws IOException {
+    if (isRotated) {
+      logSettings =
+          Map.of(
+              "file.rotated.pattern",
+              directory.resolve("restored") + ".[0-9]",
+              "file.rotated.names",
+              "{file}.{down:1}");
+    }
+    String old = "shared\n".repeat(2_000);
     try (Pipeline unused = receiver("restored")) {
-      send(original);
+      send(old);
     }
     for (String end : List.of("restored.sender", "restored.receiver")) {
       String offsets = Files.readString(directory.resolve(end));
-      assertThat(offsets).contains("-0-2021");
+      assertThat(offsets).contains("-0-2000");
       // A checksum of another position counts as none.
-      Files.writeString(directory.resolve(end), offsets.replace("-0-2021", "-0-7"));
+      Files.writeString(directory.resolve(end), offsets.replace("-0-2000", "-0-7"));
     }
+    String backup = old + "new\n";
+    String original = backup + "lost\n" + "healthy\n".repeat(20);
+    byte[] offsetsOfBackup;
     try (Pipeline unused = receiver("restored")) {
-      send(original + "healthy\n");
+      send(backup);
+      offsetsOfBackup = Files.readAllBytes(directory.resolve("restored.sender"));
+      send(original);
     }
 
-    Files.writeString(
-        directory.resolve("restored"), original.replace("lost", "else") + "healthy\n".repeat(2));
-    Files.delete(directory.resolve("restored.sender"));
+    Files.writeString(directory.resolve("restored"), original.replace("lost", "else") + "more\n");
+    Files.write(directory.resolve("restored.sender"), offsetsOfBackup);
+    if (!hasOffsets) {
+      Files.delete(directory.resolve("restored.sender"));
+    }
     try (Pipeline unused = receiver("restored")) {
       assertDiffersUpTo(2_022);
     }
@@ -203,7 +222,8 @@ class AnotherLogIT {
   private void assertDiffersUpTo(long last) {
     try (Pipeline sender = sender("restored")) {
       await().atMost(TIMEOUT).until(() -> !sender.refusals().isEmpty());
-      assertThat(sender.refusals().get("sender")).contains("between entries 1 and " + last);
+      assertThat(sender.refusals().get("sender"))
+          .containsPattern("between entries \\d+ and " + last);
     }
   }
 
@@ -274,9 +294,11 @@ class AnotherLogIT {
   }
 
   private Pipeline sender(String log) {
+    Map<String, String> file = new HashMap<>(file(log));
+    file.putAll(logSettings);
     return start(
         log + ".sender",
-        connector("reader", "FileSource", file(log), Map.of("topic", "a", "rsm.id", "a")),
+        connector("reader", "FileSource", file, Map.of("topic", "a", "rsm.id", "a")),
         connector("sender", "PicsouSink", link(), Map.of("topics", "a")));
   }
 

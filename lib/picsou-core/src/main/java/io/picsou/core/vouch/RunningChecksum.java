@@ -99,21 +99,4 @@ public record RunningChecksum(long origin, long last, long value) {
   public String describeDifference() {
     return "between entries " + (origin + 1) + " and " + last;
   }
-
-  /** Converts the checksums of one origin to those of another origin in the same log. */
-  public record Conversion(long from, long to, long difference) {
-    public static final Conversion NONE = new Conversion(0, 0, 0);
-
-    /** Both checksums must end at the same entry. */
-    public static Conversion between(RunningChecksum from, RunningChecksum to) {
-      return new Conversion(from.origin, to.origin, to.value - from.value);
-    }
-
-    /** Returns a checksum of any other origin, or one that ends before the new origin, as it is. */
-    public RunningChecksum apply(RunningChecksum checksum) {
-      return checksum.origin == from && checksum.last >= to
-          ? new RunningChecksum(to, checksum.last, checksum.value + difference)
-          : checksum;
-    }
-  }
 }

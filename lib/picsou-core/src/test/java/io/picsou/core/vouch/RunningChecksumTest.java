@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Header;
-import io.picsou.core.vouch.RunningChecksum.Conversion;
 import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
@@ -62,8 +61,25 @@ class RunningChecksumTest {
 
       assertThat(early.append(log)).isEqualTo(all);
       assertThat(all.without(rest)).isEqualTo(early);
-      assertThat(Conversion.between(RunningChecksum.after(cut), early).apply(rest)).isEqualTo(all);
+      SenderOrigins origins = SenderOrigins.NONE.with(2, RunningChecksum.after(cut), early);
+      assertThat(SenderOrigins.parse(origins.toString()).convert(rest, 2)).isEqualTo(all);
+      assertThat(origins.convert(rest, 1)).isEqualTo(rest);
       assertThat(RunningChecksum.parse(rest.toString())).isEqualTo(rest);
+    }
+  }
+
+  @Test
+  void otherTextIsRefusedAsOrigins() {
+    Random random = new Random(3);
+    String valid = "0:1:2:3 1:4:5:6";
+    for (int round = 0; round < 1_000; round++) {
+      StringBuilder text = new StringBuilder(valid);
+      text.setCharAt(random.nextInt(text.length()), "x: ".charAt(random.nextInt(3)));
+      if (!text.toString().equals(valid)) {
+        assertThatIllegalArgumentException()
+            .as("%s", text)
+            .isThrownBy(() -> SenderOrigins.parse(text.toString()));
+      }
     }
   }
 

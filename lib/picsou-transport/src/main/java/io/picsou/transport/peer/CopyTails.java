@@ -215,7 +215,8 @@ public final class CopyTails {
     } else if (refusal == null) {
       refusal =
           describe(IntStream.range(0, receivers.size()).filter(stops).findFirst().orElseThrow())
-              + ", so the sender has stopped. Either the copy is damaged, or one of the files was"
+              + ", so the sender has stopped. Either the copy is damaged, this replica's log differs"
+              + " from the others, or one of the files was"
               + " replaced or restored from a backup. See docs/troubleshooting.md#another-log";
       LOG.error("{}", refusal);
     }

@@ -3,7 +3,7 @@ package io.picsou.transport.peer;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.LogTail;
 import io.picsou.core.vouch.RunningChecksum;
-import io.picsou.core.vouch.RunningChecksum.Conversion;
+import io.picsou.core.vouch.SenderOrigins;
 import java.util.ArrayDeque;
 
 /**
@@ -20,14 +20,15 @@ public final class DeliveredTail {
   private long recentBytes;
   private LogTail copy = LogTail.NONE;
   private RunningChecksum checksum = RunningChecksum.after(0);
-  private volatile Conversion conversion = Conversion.NONE;
+  private volatile SenderOrigins origins = SenderOrigins.NONE;
 
   DeliveredTail(boolean sendersVote) {
     this.sendersVote = sendersVote;
   }
 
   /** Describes the entries that the receiver has delivered before its start. */
-  public void continueCopy(LogTail tail, RunningChecksum delivered) {
+  public void continueCopy(LogTail tail, RunningChecksum delivered, SenderOrigins known) {
+    origins = known;
     copy = tail;
     checksum = delivered;
   }
@@ -70,16 +71,18 @@ public final class DeliveredTail {
     return checksum;
   }
 
-  /** Adopts the origin of the senders' checksums, once in the life of the receiver. */
-  void adopt(Conversion toSenders) {
-    if (conversion.equals(Conversion.NONE)) {
-      conversion = toSenders;
-      checksum = toSenders.apply(checksum);
-    }
+  /** Returns the checksum that a sender should have at the end of the copy. */
+  RunningChecksum checksumFor(int sender) {
+    return origins.convert(checksum, sender);
   }
 
-  /** Returns what {@link #adopt} has adopted. Any thread may call this. */
-  public Conversion conversion() {
-    return conversion;
+  /** See {@link SenderOrigins#with}. */
+  void learn(int sender, RunningChecksum own, RunningChecksum ofSender) {
+    origins = origins.with(sender, own, ofSender);
+  }
+
+  /** Any thread may call this. */
+  public SenderOrigins origins() {
+    return origins;
   }
 }

@@ -287,7 +287,7 @@ public final class PeerNetwork {
     if (caller.side() == Side.SENDING && !deliveredTail.isEmpty()) {
       LogTail tail = deliveredTail.tail();
       hello.setTailFirst(tail.first()).addAllTail(tail.checksums());
-      hello.setChecksum(CopyVerdict.toWire(deliveredTail.checksum()));
+      hello.setChecksum(CopyVerdict.toWire(deliveredTail.checksumFor(caller.replica())));
       hello.setAwaitsVerdict(tailApprovals.awaitsVerdictOf(caller.replica()));
     }
     return admission.withFingerprint(Wire.Batch.newBuilder().setHello(hello).build());

@@ -5,7 +5,6 @@ import io.picsou.core.cluster.Link;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
 import io.picsou.core.vouch.RunningChecksum;
-import io.picsou.core.vouch.RunningChecksum.Conversion;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
@@ -33,9 +32,6 @@ public final class TailApprovals {
   /** The checksum that each sender was asked about. */
   private final Map<Integer, RunningChecksum> asked = new HashMap<>();
 
-  /** What each approver with another origin reports. */
-  private final Map<Integer, Conversion> conversions = new HashMap<>();
-
   private boolean isEnabled;
   private boolean isCutOff = true;
   private volatile boolean isWaiting;
@@ -62,7 +58,6 @@ public final class TailApprovals {
     if (hasRestarted) {
       approvers.clear(sender);
       objectors.clear(sender);
-      conversions.remove(sender);
     }
     if (hasRestarted || isCutOff) {
       onConnection();
@@ -104,7 +99,7 @@ public final class TailApprovals {
     if (difference != null || own == null) {
       return;
     }
-    String objection = verdict.objectionTo(own);
+    String objection = objection(sender, verdict, own);
     objectors.set(sender, objection != null);
     approvers.set(sender, objection == null && !(verdict.abstains() && isCutOff));
     if (isQuorum(approvers)) {
@@ -115,17 +110,16 @@ public final class TailApprovals {
     }
     RunningChecksum theirs = verdict.checksum();
     if (objection == null && theirs != null && theirs.last() == own.last()) {
-      adoptIfAgreed(sender, Conversion.between(own, theirs));
+      copy.learn(sender, own, theirs);
     }
   }
 
-  /** A copy from release 1.9.0, or one that was filled by hand, has no checksum from entry 1. */
-  private void adoptIfAgreed(int sender, Conversion conversion) {
-    conversions.put(sender, conversion);
-    if (conversion.from() != conversion.to()
-        && senders.stakeOf(id -> conversion.equals(conversions.get(id))) >= senders.honestStake()) {
-      copy.adopt(conversion);
-    }
+  /** A replica that was repaired from another one has that one's checksum from then on. */
+  private String objection(int sender, CopyVerdict verdict, RunningChecksum own) {
+    String objection = verdict.objectionTo(own);
+    return objection != null || copy.origins().expects(own, verdict.checksum())
+        ? objection
+        : verdict.objectionTo(copy.origins().convert(own, sender));
   }
 
   private boolean isQuorum(BitSet some) {

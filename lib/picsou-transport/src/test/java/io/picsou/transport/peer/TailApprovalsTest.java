@@ -6,6 +6,7 @@ import io.picsou.core.cluster.Link;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.vouch.LogTail;
 import io.picsou.core.vouch.RunningChecksum;
+import io.picsou.core.vouch.SenderOrigins;
 import io.picsou.transport.Loopback;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +24,7 @@ class TailApprovalsTest {
 
   @BeforeEach
   void start() {
-    copy.continueCopy(LogTail.NONE, COPY);
+    copy.continueCopy(LogTail.NONE, COPY, SenderOrigins.NONE);
     approvals.enable();
     approvals.onPeerConnected(1);
     approvals.onPeerConnected(2);
@@ -81,12 +82,25 @@ class TailApprovalsTest {
   }
 
   @Test
-  void aCopyAdoptsTheOriginOfTheSenders() {
-    RunningChecksum ofSender = new RunningChecksum(40, 100, 3);
+  void aRepairedSenderMayTakeOverTheChecksumOfAnother() {
+    RunningChecksum right = new RunningChecksum(40, 100, 3);
+    copy.learn(1, COPY, right);
+    copy.learn(0, COPY, new RunningChecksum(40, 100, 4));
 
-    approvals.onVerdict(0, new CopyVerdict(0, ofSender, false));
+    approvals.onVerdict(0, new CopyVerdict(0, right, false));
 
-    assertThat(copy.checksum()).isEqualTo(ofSender);
-    assertThat(copy.conversion().apply(COPY)).isEqualTo(ofSender);
+    assertThat(approvals.isWaiting()).isFalse();
+    assertThat(copy.checksumFor(0)).isEqualTo(right);
+  }
+
+  @Test
+  void aSenderWithAnotherOriginIsHeldToItsFirstChecksum() {
+    approvals.onVerdict(0, new CopyVerdict(0, new RunningChecksum(40, 100, 3), false));
+    assertThat(copy.checksumFor(0)).isEqualTo(new RunningChecksum(40, 100, 3));
+
+    approvals.onSenderConnected(0, true);
+    approvals.onVerdict(0, new CopyVerdict(0, new RunningChecksum(40, 100, 4), false));
+
+    assertThat(approvals.difference()).isEqualTo("between entries 41 and 100");
   }
 }

@@ -9,6 +9,7 @@ import io.picsou.core.entry.Frames;
 import io.picsou.core.entry.Header;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.core.vouch.RunningChecksum;
+import io.picsou.core.vouch.SenderOrigins;
 import io.picsou.etcd.replication.history.LogActivity;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -66,6 +67,8 @@ public final class RecordEncoder {
 
   /** That of the encoded entries. It is null unless the log is a file. */
   private RunningChecksum checksum;
+
+  private SenderOrigins origins = SenderOrigins.NONE;
 
   private final OffsetLink offsetLink;
   private final Map<String, String> sourcePartition;
@@ -136,6 +139,11 @@ public final class RecordEncoder {
     checksum = before;
   }
 
+  /** Sets what a receiver's following offsets hold beside the checksum. */
+  public void storeOrigins(SenderOrigins ofSenders) {
+    origins = ofSenders;
+  }
+
   /** Returns the checksum of the entries that were encoded, or null. */
   public RunningChecksum checksum() {
     return checksum;
@@ -199,7 +207,7 @@ public final class RecordEncoder {
       }
       checksum = checksum.append(entries);
       Map<String, Object> longer = new HashMap<>(sourceOffset);
-      longer.put(OffsetChecksum.FIELD, checksum.toString());
+      longer.put(OffsetChecksum.FIELD, new OffsetChecksum(checksum, origins).toString());
       offset = longer;
     }
     return new SourceRecord(
