@@ -9,6 +9,7 @@
  * ShiftCheck} lets them regain their votes when delivery stalls.
  *
  * <p>A {@code LogFingerprint} identifies a whole log, and a receiver's {@code FingerprintTally}
- * refuses the replicas of any other.
+ * refuses the replicas of any other. A {@code RunningChecksum} and a {@code LogTail} tell apart
+ * logs that begin alike.
  */
 package io.picsou.core.vouch;

@@ -34,6 +34,8 @@ public final class DeliveredTail {
   }
 
   /**
+   * Takes the next delivered entries.
+   *
    * @param isLogFile whether the log has a fingerprint. The entries of other logs may change when
    *     they are read again
    */
