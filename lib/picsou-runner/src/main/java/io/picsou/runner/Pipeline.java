@@ -110,11 +110,7 @@ public final class Pipeline implements AutoCloseable {
       if (checked.connector() instanceof CopyConnector copy) {
         for (SourceWorker source : sources) {
           if (links.containsKey(source.name()) && checked.topics().contains(source.ownTopic())) {
-            links
-                .get(source.name())
-                .continueCopy(
-                    last -> copy.fingerprint(plugin.taskSettings(), last),
-                    last -> copy.tail(plugin.taskSettings(), last));
+            links.get(source.name()).continueCopy(copy, plugin.taskSettings());
           }
         }
       }

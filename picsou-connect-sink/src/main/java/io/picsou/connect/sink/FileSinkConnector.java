@@ -39,6 +39,11 @@ public final class FileSinkConnector extends AbstractSinkConnector implements Co
     return copy(settings).tail(last).toString();
   }
 
+  @Override
+  public String checksum(Map<String, String> settings, long last) {
+    return copy(settings).checksum(last).toString();
+  }
+
   private static FileConfig copy(Map<String, String> settings) {
     return new FileConfig(SETTINGS.parse(RsmReplicas.resolve(settings, 0)));
   }

@@ -1,5 +1,6 @@
 package io.picsou.connect.source;
 
+import io.picsou.common.connect.CopyConnector;
 import io.picsou.common.connect.LinkTask;
 import io.picsou.common.connect.ReplicaTasks;
 import io.picsou.common.connect.TaskErrors;
@@ -64,6 +65,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
   private OffsetTail offsetTail;
   private OffsetChecksum storedChecksum;
   private LongFunction<String> copyTail = last -> offsetTail.get().toString();
+  private LongFunction<RunningChecksum> copyChecksum = RunningChecksum::after;
   private LinkConfig link;
   private long startedNanos;
   private long delivered;
@@ -96,7 +98,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
     offsetTail = new OffsetTail(offset);
     storedChecksum =
         OffsetChecksum.of(offset)
-            .orElse(new OffsetChecksum(RunningChecksum.after(delivered), SenderOrigins.NONE));
+            .orElseGet(() -> new OffsetChecksum(copyChecksum.apply(delivered), SenderOrigins.NONE));
     durable = new DurablePrefix(delivered);
     startedNanos = nanoTime.getAsLong();
     startWriting(config, props, rsm, task);
@@ -135,9 +137,10 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
   }
 
   @Override
-  public void continueCopy(LongFunction<String> fingerprint, LongFunction<String> tail) {
-    copyFingerprint = fingerprint;
-    copyTail = tail;
+  public void continueCopy(CopyConnector copy, Map<String, String> settings) {
+    copyFingerprint = last -> copy.fingerprint(settings, last);
+    copyTail = last -> copy.tail(settings, last);
+    copyChecksum = last -> RunningChecksum.parse(copy.checksum(settings, last));
   }
 
   /**

@@ -207,6 +207,22 @@ class AnotherLogIT {
     }
   }
 
+  @Test
+  void aReceiverWhoseOffsetHasNoChecksumReadsItFromItsCopy() throws IOException {
+    String original = "shared\n".repeat(2_000) + "lost\n" + "healthy\n".repeat(20);
+    try (Pipeline unused = receiver("restored")) {
+      send(original);
+    }
+    Path offsets = directory.resolve("restored.receiver");
+    Files.writeString(offsets, Files.readString(offsets).replace("-0-2021", "-0-7"));
+
+    Files.writeString(directory.resolve("restored"), original.replace("lost", "else") + "more\n");
+    Files.delete(directory.resolve("restored.sender"));
+    try (Pipeline unused = receiver("restored")) {
+      assertDiffersUpTo(2_021);
+    }
+  }
+
   private void send(String log) throws IOException {
     Files.writeString(directory.resolve("restored"), log);
     try (Pipeline sender = sender("restored")) {

@@ -15,4 +15,10 @@ public interface CopyConnector {
    * it cannot be read.
    */
   String tail(Map<String, String> settings, long last);
+
+  /**
+   * Reads the copy up to an entry, and returns its running checksum as text. That is empty if the
+   * copy cannot be read.
+   */
+  String checksum(Map<String, String> settings, long last);
 }

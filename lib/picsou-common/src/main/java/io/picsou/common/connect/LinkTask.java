@@ -1,6 +1,6 @@
 package io.picsou.common.connect;
 
-import java.util.function.LongFunction;
+import java.util.Map;
 
 /** A task at one end of a link. */
 public interface LinkTask {
@@ -45,10 +45,9 @@ public interface LinkTask {
   /**
    * Tells a receiver which log it has delivered before its start. Call this before the task starts.
    *
-   * @param fingerprint returns the result of {@link CopyConnector#fingerprint} for an entry
-   * @param tail returns that of {@link CopyConnector#tail}
+   * @param settings those of the task that writes the copy
    */
-  default void continueCopy(LongFunction<String> fingerprint, LongFunction<String> tail) {}
+  default void continueCopy(CopyConnector copy, Map<String, String> settings) {}
 
   /** Tells a receiver that a sink of its topic has failed. Any thread may call this. */
   default void onSinkFailure() {}

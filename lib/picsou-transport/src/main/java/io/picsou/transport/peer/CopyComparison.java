@@ -133,9 +133,11 @@ final class CopyComparison {
 
   /** Returns the verdict, or null while an entry is needed. */
   CopyVerdict verdict() {
-    return needed() > 0
-        ? null
-        : new CopyVerdict(difference, own, hasSameOrigin && afterCopy != null);
+    if (needed() > 0) {
+      return null;
+    }
+    boolean abstains = hasSameOrigin && afterCopy != null && difference == 0;
+    return new CopyVerdict(difference, abstains ? index.ceiling(end()) : own, abstains);
   }
 
   /** Returns where the log differs from the copy, or null if it is not known to. */

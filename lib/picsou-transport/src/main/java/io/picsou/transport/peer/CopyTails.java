@@ -33,7 +33,7 @@ public final class CopyTails {
     final CopyComparison comparison;
     boolean awaitsVerdict;
     boolean isConnected = true;
-    CopyVerdict sent;
+    boolean hasAbstained;
 
     Copy(CopyComparison comparison, boolean awaitsVerdict) {
       this.comparison = comparison;
@@ -150,9 +150,9 @@ public final class CopyTails {
       CopyVerdict verdict = copy.comparison.verdict();
       String objection = copy.comparison.objection();
       boolean isDue = objection == null || copy.comparison.end() <= core.offered();
-      if (verdict != null && isDue && !verdict.equals(copy.sent)) {
+      if (verdict != null && isDue && !(verdict.abstains() && copy.hasAbstained)) {
         copy.awaitsVerdict = verdict.abstains();
-        copy.sent = verdict;
+        copy.hasAbstained = verdict.abstains();
         verdicts.send(receiver, verdict);
         if (objection != null && refusal == null) {
           LOG.warn("{}. See docs/troubleshooting.md#another-log", describe(receiver));

@@ -8,7 +8,8 @@ import io.picsou.transport.Wire;
  *
  * @param difference the first entry of the copy's tail that differs from the log, or 0
  * @param checksum that of the log at the end of the copy, or null if the sender has none
- * @param abstains whether the log no longer has the entries from which that checksum follows
+ * @param abstains whether the log no longer has the entries from which that checksum follows. The
+ *     checksum is then that of a later entry
  */
 record CopyVerdict(long difference, RunningChecksum checksum, boolean abstains) {
   /** The verdict of a sender that finds no difference, and has no checksums. */

@@ -11,6 +11,7 @@ import io.picsou.core.proof.ProofVerifier;
 import io.picsou.core.proof.SigningCluster;
 import io.picsou.core.protocol.Envelope;
 import io.picsou.core.protocol.Evidence;
+import io.picsou.core.protocol.LinkOptions;
 import io.picsou.core.protocol.Message;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
@@ -155,7 +156,10 @@ public final class PeerNetwork {
         new EndDeclaration(
             remotes.values(), id -> identity.link().sending().size() > 1 && !copyTails.differs(id));
     this.deliveredTail = new DeliveredTail(identity.link().sending().thresholds().r() > 0);
-    this.tailApprovals = new TailApprovals(identity.link(), deliveredTail);
+    LinkOptions limits = identity.options().link();
+    this.tailApprovals =
+        new TailApprovals(
+            identity.link(), deliveredTail, limits.retentionBytes() + limits.receiveWindowBytes());
     this.driver = driver;
     this.listener = listener;
     OutboxPool pool = new OutboxPool(identity.options().link().sendWindowBytes());

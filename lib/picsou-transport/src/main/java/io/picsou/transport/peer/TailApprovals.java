@@ -2,12 +2,17 @@ package io.picsou.transport.peer;
 
 import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
+import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.protocol.Side;
 import io.picsou.core.vouch.RunningChecksum;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The senders that have {@link CopyTails compared} a receiver's copy with their log. The receiver
@@ -16,11 +21,16 @@ import java.util.Map;
  *
  * <p>A receiver is cut off when it starts, and when it has lost all senders and a peer. Its peers
  * may then have accepted a restored log, because their copies were shorter. Otherwise it has
- * followed the same log as they have, so it also accepts a sender that can no longer compare it.
+ * followed the same log as they have, so it also accepts a sender that <i>abstains</i> because it
+ * lacks the entries after the copy. A receiver that was cut off checks such a sender itself, with
+ * the {@link UnapprovedEntries entries} that its peers supply.
  *
  * <p>Only the driver thread may use this class once it has started, unless a method says otherwise.
  */
 public final class TailApprovals {
+  private static final Logger LOG = LoggerFactory.getLogger(TailApprovals.class);
+
+  private final String link;
   private final Cluster senders;
   private final int peers;
   private final DeliveredTail copy;
@@ -32,12 +42,22 @@ public final class TailApprovals {
   /** The checksum that each sender was asked about. */
   private final Map<Integer, RunningChecksum> asked = new HashMap<>();
 
+  /** The checksums of later entries that abstaining senders have named. */
+  private final Map<Integer, RunningChecksum> targets = new TreeMap<>();
+
+  private final UnapprovedEntries unapproved;
+
   private boolean isEnabled;
   private boolean isCutOff = true;
   private volatile boolean isWaiting;
   private volatile String difference;
 
-  TailApprovals(Link link, DeliveredTail copy) {
+  /**
+   * @param maxHeldBytes limits the entries that are held back to check an abstaining sender
+   */
+  TailApprovals(Link link, DeliveredTail copy, long maxHeldBytes) {
+    this.link = link.id();
+    this.unapproved = new UnapprovedEntries(maxHeldBytes);
     this.senders = link.sending();
     this.peers = link.receiving().size() - 1;
     this.copy = copy;
@@ -55,6 +75,7 @@ public final class TailApprovals {
   void onSenderConnected(int sender, boolean hasRestarted) {
     connectedSenders.set(sender);
     asked.put(sender, copy.checksum());
+    targets.remove(sender);
     if (hasRestarted) {
       approvers.clear(sender);
       objectors.clear(sender);
@@ -83,6 +104,7 @@ public final class TailApprovals {
 
   void onDisconnected(Peer peer) {
     (peer.side() == Side.SENDING ? connectedSenders : connectedPeers).clear(peer.replica());
+    targets.keySet().removeIf(sender -> !connectedSenders.get(sender));
     if (connectedSenders.isEmpty() && connectedPeers.cardinality() < peers) {
       isCutOff = true;
       approvers.clear();
@@ -95,8 +117,59 @@ public final class TailApprovals {
   }
 
   void onVerdict(int sender, CopyVerdict verdict) {
-    RunningChecksum own = asked.get(sender);
-    if (difference != null || own == null) {
+    targets.remove(sender);
+    if (asked.containsKey(sender)) {
+      count(sender, verdict, asked.get(sender));
+    }
+    if (isWaiting && verdict.abstains() && !approvers.get(sender) && verdict.checksum() != null) {
+      LOG.warn(
+          "link {}: sender {} no longer has the entries after {}, so this receiver waits until a peer"
+              + " supplies those up to {}. If none does, see docs/repair-log-files.md#fill-a-copy",
+          link,
+          sender,
+          copy.checksum().last(),
+          verdict.checksum().last());
+      targets.put(sender, verdict.checksum());
+    }
+  }
+
+  /** Takes the entries that lead to the checksums of abstaining senders, and checks those. */
+  public void checkAbstainers(Supplier<Frame> entries) {
+    if (targets.isEmpty()) {
+      return;
+    }
+    for (Map.Entry<Integer, RunningChecksum> each : new TreeMap<>(targets).entrySet()) {
+      int sender = each.getKey();
+      RunningChecksum target = each.getValue();
+      Frame next;
+      while (isWaiting
+          && !unapproved.reaches(target.last())
+          && unapproved.hasRoom()
+          && (next = entries.get()) != null) {
+        unapproved.add(next);
+      }
+      if (unapproved.reaches(target.last())) {
+        targets.remove(sender);
+        RunningChecksum own = unapproved.extend(copy.checksum(), target.last());
+        if (copy.origins().convert(own, sender).isComparableTo(target)) {
+          count(sender, new CopyVerdict(0, target, false), own);
+        }
+      }
+    }
+  }
+
+  /** Returns whether {@link #checkAbstainers} has taken entries that are not released yet. */
+  public boolean holdsEntries() {
+    return !unapproved.isEmpty();
+  }
+
+  /** Returns the next of those entries, or null. Call it only while the receiver does not wait. */
+  public Frame release() {
+    return unapproved.poll();
+  }
+
+  private void count(int sender, CopyVerdict verdict, RunningChecksum own) {
+    if (difference != null) {
       return;
     }
     String objection = objection(sender, verdict, own);
@@ -105,8 +178,16 @@ public final class TailApprovals {
     if (isQuorum(approvers)) {
       isWaiting = false;
       isCutOff = false;
+      targets.clear();
     } else if (isWaiting && isQuorum(objectors)) {
       difference = objection;
+    } else if (objection != null) {
+      LOG.warn(
+          "link {}: the log of sender {} differs from the copy {}, so it cannot approve the copy. See"
+              + " docs/repair-log-files.md#the-replicas-logs-differ",
+          link,
+          sender,
+          objection);
     }
     RunningChecksum theirs = verdict.checksum();
     if (objection == null && theirs != null && theirs.last() == own.last()) {

@@ -64,9 +64,7 @@ class CopyComparisonTest {
       }
 
       CopyVerdict verdict = comparison.verdict();
-      assertThat(verdict.abstains() && verdict.difference() == 0)
-          .as("seed %s", seed)
-          .isEqualTo(trimmedUpTo > end);
+      assertThat(verdict.abstains()).as("seed %s", seed).isEqualTo(trimmedUpTo > end);
       assertThat(verdict.objectionTo(copy) != null)
           .as("seed %s", seed)
           .isEqualTo(trimmedUpTo <= end && changed > 0 && changed <= end);

@@ -3,13 +3,19 @@ package io.picsou.transport.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.picsou.core.cluster.Link;
+import io.picsou.core.entry.Entry;
+import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Peer;
 import io.picsou.core.vouch.LogTail;
 import io.picsou.core.vouch.RunningChecksum;
 import io.picsou.core.vouch.SenderOrigins;
 import io.picsou.transport.Loopback;
+import java.util.ArrayDeque;
+import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class TailApprovalsTest {
   private static final RunningChecksum COPY = new RunningChecksum(0, 100, 7);
@@ -20,7 +26,7 @@ class TailApprovalsTest {
 
   private final Link link = Loopback.link("approvals", 1, 3);
   private final DeliveredTail copy = new DeliveredTail(false);
-  private final TailApprovals approvals = new TailApprovals(link, copy);
+  private final TailApprovals approvals = new TailApprovals(link, copy, 1_000);
 
   @BeforeEach
   void start() {
@@ -66,6 +72,26 @@ class TailApprovalsTest {
 
     approvals.onVerdict(0, ABSTENTION);
     assertThat(approvals.isWaiting()).isFalse();
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void aReceiverChecksAnAbstainingSenderWithTheEntriesOfItsPeers(boolean isSameLog) {
+    Frame first = Frame.of(List.of(Entry.of(101, new byte[1])));
+    Frame second = Frame.of(List.of(Entry.of(102, new byte[1]), Entry.of(103, new byte[1])));
+    RunningChecksum ofSender =
+        (isSameLog ? SAME : OTHER).checksum().append(first).append(second, 102);
+    ArrayDeque<Frame> arrived = new ArrayDeque<>(List.of(first));
+    approvals.onVerdict(0, new CopyVerdict(0, ofSender, true));
+    approvals.checkAbstainers(arrived::poll);
+    assertThat(approvals.isWaiting()).isTrue();
+
+    arrived.add(second);
+    approvals.checkAbstainers(arrived::poll);
+
+    assertThat(approvals.isWaiting()).isEqualTo(!isSameLog);
+    assertThat(approvals.difference()).isEqualTo(isSameLog ? null : "between entries 1 and 102");
+    assertThat(approvals.release()).isSameAs(first);
   }
 
   @Test
