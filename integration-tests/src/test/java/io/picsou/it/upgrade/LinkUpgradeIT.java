@@ -4,7 +4,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import io.picsou.cli.PicsouProcess;
 import io.picsou.common.local.LocalPorts;
 import io.picsou.core.entry.Entry;
@@ -91,9 +93,14 @@ class LinkUpgradeIT {
     append();
     awaitIdenticalLogs("all are upgraded");
 
-    // A task can move back to an old worker during an upgrade.
+    // The downgrade of docs/upgrading.md removes the running checksums from the offsets.
     for (String replica : List.of("a1", "b1")) {
       running.get(replica).stop();
+      Path offsets = work.resolve(replica + ".offsets");
+      JsonNode stored = new ObjectMapper().readTree(offsets.toFile());
+      assertThat(stored.findParents("sum")).isNotEmpty();
+      stored.findParents("sum").forEach(offset -> ((ObjectNode) offset).remove("sum"));
+      Files.writeString(offsets, stored.toString());
       running.put(replica, previous.start(work, command(replica)));
     }
     append();
