@@ -38,6 +38,7 @@ public final class TailApprovals {
   private final BitSet connectedPeers = new BitSet();
   private final BitSet approvers = new BitSet();
   private final BitSet objectors = new BitSet();
+  private final BitSet abstainers = new BitSet();
 
   /** The checksum that each sender was asked about. */
   private final Map<Integer, RunningChecksum> asked = new HashMap<>();
@@ -104,6 +105,7 @@ public final class TailApprovals {
 
   void onDisconnected(Peer peer) {
     (peer.side() == Side.SENDING ? connectedSenders : connectedPeers).clear(peer.replica());
+    abstainers.and(connectedSenders);
     targets.keySet().removeIf(sender -> !connectedSenders.get(sender));
     if (connectedSenders.isEmpty() && connectedPeers.cardinality() < peers) {
       isCutOff = true;
@@ -174,8 +176,10 @@ public final class TailApprovals {
     }
     String objection = objection(sender, verdict, own);
     objectors.set(sender, objection != null);
+    abstainers.set(sender, verdict.abstains());
     approvers.set(sender, objection == null && !(verdict.abstains() && isCutOff));
     if (isQuorum(approvers)) {
+      approvers.or(abstainers); // They are not asked again while they stay connected.
       isWaiting = false;
       isCutOff = false;
       targets.clear();

@@ -2,7 +2,9 @@ package io.picsou.transport.peer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.picsou.core.cluster.Cluster;
 import io.picsou.core.cluster.Link;
+import io.picsou.core.cluster.Thresholds;
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
 import io.picsou.core.protocol.Peer;
@@ -11,7 +13,10 @@ import io.picsou.core.vouch.RunningChecksum;
 import io.picsou.core.vouch.SenderOrigins;
 import io.picsou.transport.Loopback;
 import java.util.ArrayDeque;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -92,6 +97,43 @@ class TailApprovalsTest {
     assertThat(approvals.isWaiting()).isEqualTo(!isSameLog);
     assertThat(approvals.difference()).isEqualTo(isSameLog ? null : "between entries 1 and 102");
     assertThat(approvals.release()).isSameAs(first);
+  }
+
+  @Test
+  void anyTwoOfThreeVotersEndAWaitOnceTheCopyHasBeenApproved() {
+    Link plain = Loopback.link("vote", 3, 3);
+    Cluster voters = new Cluster("s", 0, plain.sending().replicas(), new Thresholds(1, 1));
+    Link voting = new Link(plain.id(), voters, plain.receiving());
+    for (int seed = 0; seed < 2_000; seed++) {
+      Random random = new Random(seed);
+      TailApprovals voted = new TailApprovals(voting, copy, 0);
+      voted.enable();
+      voted.onPeerConnected(1);
+      voted.onPeerConnected(2);
+      connect(voted, 2, true, random.nextBoolean() ? SAME : ABSTENTION);
+      connect(voted, 0, true, SAME);
+      connect(voted, 1, true, SAME);
+      Set<Integer> connected = new HashSet<>(Set.of(0, 1, 2));
+
+      for (int step = 0; step < 20; step++) {
+        int sender = random.nextInt(3);
+        if (connected.remove(sender)) {
+          voted.onDisconnected(Peer.sender(sender));
+        } else {
+          connected.add(sender);
+          connect(voted, sender, random.nextBoolean(), random.nextBoolean() ? SAME : ABSTENTION);
+        }
+        assertThat(voted.isWaiting() && connected.size() > 1).as("seed %s", seed).isFalse();
+      }
+    }
+  }
+
+  private static void connect(
+      TailApprovals receiver, int sender, boolean hasRestarted, CopyVerdict verdict) {
+    receiver.onSenderConnected(sender, hasRestarted);
+    if (receiver.awaitsVerdictOf(sender)) {
+      receiver.onVerdict(sender, verdict);
+    }
   }
 
   @Test
