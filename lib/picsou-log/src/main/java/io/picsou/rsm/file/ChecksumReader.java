@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.picsou.core.entry.Frame;
 import io.picsou.core.vouch.RunningChecksum;
+import io.picsou.log.FileOffset;
 import io.picsou.rsm.RsmException;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -38,6 +39,36 @@ final class ChecksumReader {
     } catch (IOException | IllegalArgumentException e) {
       LOG.debug("{} cannot be read", savedFile(log), e);
       return Optional.empty();
+    }
+  }
+
+  /**
+   * Fails if the entries before an offset are {@link RepeatedEntries repeated}, and the whole log
+   * contradicts the checksum that was stored with it.
+   */
+  static void verify(Path log, FileFormat format, FileOffset offset, RunningChecksum stored) {
+    boolean differs;
+    try {
+      if (stored.origin() > 0
+          || !offset.hasChecksum()
+          || !RepeatedEntries.precede(offset, log, format)) {
+        return;
+      }
+      LOG.info(
+          "reading {} up to entry {}, because its last entries are too alike to identify it",
+          log,
+          stored.last());
+      // A text that ends before the entry has fewer lines in the same bytes.
+      differs =
+          format == FileFormat.LINES
+              ? !addFile(RunningChecksum.after(0), log, format, stored.last()).equals(stored)
+              : upTo(log, format, stored.last()).filter(stored::contradicts).isPresent();
+    } catch (IOException | RsmException e) {
+      LOG.warn("{} cannot be compared with the checksum in its offset", log, e);
+      return;
+    }
+    if (differs) {
+      throw FollowedFile.anotherLog(log, "has other entries before its offset", stored.last());
     }
   }
 

@@ -84,7 +84,8 @@ final class CopyInspector {
         return true;
       }
       LogScanner scanner =
-          LogSearch.scannerBefore(Long.MAX_VALUE, file, channel, base, Long.MAX_VALUE);
+          LogSearch.scannerBefore(
+              Long.MAX_VALUE, file, channel, base, Long.MAX_VALUE, channel.size());
       while (scanner.next(LogScanner.BLOCK_BYTES) != null) {
         // Only the end matters.
       }

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.NavigableSet;
 import java.util.Objects;
 import org.slf4j.Logger;
@@ -83,16 +85,29 @@ final class DuplicateCheck {
       end = saved.position();
     }
     LogTail tail = LogTail.NONE;
-    for (long next = Math.max(1, last - LogTail.MAX_ENTRIES + 1); next <= last; ) {
+    for (Frame entries : lastEntries(LogTail.MAX_ENTRIES, last, end)) {
+      tail = tail.append(entries);
+    }
+    return tail;
+  }
+
+  /**
+   * Reads some entries up to this one, as far as the file holds them.
+   *
+   * @param end the byte position after that entry
+   */
+  List<Frame> lastEntries(long count, long last, long end) throws IOException {
+    List<Frame> frames = new ArrayList<>();
+    for (long next = Math.max(1, last - count + 1); next <= last; ) {
       block = read(next, last, end, /* searches= */ true);
       if (block == null || block.entries().first() > last) {
         break;
       }
       Frame entries = block.entries();
-      tail = tail.append(entries.slice(entries.first(), Math.min(last, entries.last())));
+      frames.add(entries.slice(entries.first(), Math.min(last, entries.last())));
       next = entries.last() + 1;
     }
-    return tail;
+    return frames;
   }
 
   private void compare(Frame run, long last, long end, boolean searches) throws IOException {
@@ -169,7 +184,9 @@ final class DuplicateCheck {
             format.scanner(
                 file, channel, LineScanner.startOfLast(last - from + 1, channel, end), from);
       } else if (from > base && format == FileFormat.RECORDS && searches) {
-        scanner = LogSearch.scannerBefore(from, file, channel, base, last);
+        boolean hasEnd = end > LogHeader.BYTES && (nextBase == null || nextBase > last);
+        scanner =
+            LogSearch.scannerBefore(from, file, channel, base, last, hasEnd ? end : channel.size());
       } else {
         scanner = format.scanner(file, channel, format.headerBytes(), base);
       }

@@ -29,13 +29,13 @@ final class LogSearch {
 
   /**
    * Returns a scanner at or before an entry, at a cost that depends only on its distance from the
-   * end of the file. A payload that contains records can mislead the search.
+   * end. A payload that contains records can mislead the search.
    *
-   * @param last no entry of the file has a higher sequence number
+   * @param last no entry before the end has a higher sequence number
    */
   static LogScanner scannerBefore(
-      long sequence, Path file, FileChannel channel, long base, long last) throws IOException {
-    long end = channel.size();
+      long sequence, Path file, FileChannel channel, long base, long last, long end)
+      throws IOException {
     ByteBuffer fields = ByteBuffer.allocate(EntryCodec.OVERHEAD_BYTES);
     for (long distance = WINDOW_BYTES; distance < end; distance *= 2) {
       long at = findIntact(channel, end - distance, end, base - 1, last);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.picsou.core.entry.Entry;
 import io.picsou.core.entry.Frame;
+import io.picsou.core.vouch.RunningChecksum;
 import io.picsou.log.FileOffset;
 import io.picsou.rsm.EntryApplier;
 import java.nio.channels.FileChannel;
@@ -13,10 +14,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -118,6 +121,74 @@ class ReplacedLogTest {
       assertThat(rewound.read(1000, Logs.NOW).first()).isEqualTo(2);
     }
     assertThatThrownBy(() -> next(other, format, altered)).hasMessageContaining("rotated");
+  }
+
+  /** Returns 4,000 distinct entries with a chosen one among them, and then the given ones. */
+  private static String[] history(String middle, int count, IntFunction<String> later) {
+    return IntStream.range(0, 4000 + count)
+        .mapToObj(i -> i == 3000 ? middle : i < 4000 ? "entry " + i : later.apply(i))
+        .toArray(String[]::new);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "LINES, 0, 1, 1, 40000",
+    "LINES, 0, 10, 300, 5000",
+    "LINES, 0, 50000, 1, 3",
+    "RECORDS, 0, 1, 1, 2000",
+    "RECORDS, 0, 50000, 1, 3",
+    "RECORDS, 5000, 10, 7, 2000"
+  })
+  void aLogThatEndsInRepeatedEntriesIsComparedInFull(
+      FileFormat format, long segmentBytes, int bytes, int period, int count) throws Exception {
+    IntFunction<String> repeated = i -> ("%" + bytes + "d").formatted(i % period);
+    Path log = write("log", format, segmentBytes, history("old", count, repeated));
+    Path grown = write("grown", format, segmentBytes, history("old", 2 * count, repeated));
+    Path restored = write("restored", format, segmentBytes, history("new", 2 * count, repeated));
+    FileOffset offset = end(log, format);
+    RunningChecksum stored = ChecksumReader.upTo(log, format, offset.sequence()).orElseThrow();
+
+    assertThat(next(restored, format, offset).sequence()).isGreaterThan(offset.sequence());
+    assertThatThrownBy(() -> ChecksumReader.verify(restored, format, offset, stored))
+        .hasMessageContaining("has other entries before its offset");
+    ChecksumReader.verify(grown, format, offset, stored);
+  }
+
+  @Test
+  void aTextWithFewerLinesBeforeRepeatedOnesIsRefused() throws Exception {
+    FileFormat format = FileFormat.LINES;
+    Path log = write("log", format, 0, history("old", 20_000, i -> "ok"));
+    FileOffset offset = end(log, format);
+    RunningChecksum stored = ChecksumReader.upTo(log, format, offset.sequence()).orElseThrow();
+    Files.writeString(log, Files.readString(log).replace("old\n", "old "));
+
+    assertThatThrownBy(() -> ChecksumReader.verify(log, format, offset, stored))
+        .hasMessageContaining("has other entries before its offset");
+  }
+
+  @ParameterizedTest
+  @EnumSource(FileFormat.class)
+  void oneUniqueEntryNearTheOffsetSavesReadingTheLog(FileFormat format) throws Exception {
+    Path log = write("log", format, 0, history("old", 20_000, i -> i == 23_700 ? "start" : "ok"));
+
+    assertThat(RepeatedEntries.precede(end(log, format), log, format)).isFalse();
+  }
+
+  private static FileOffset end(Path path, FileFormat format) throws InterruptedException {
+    try (LogFollower reader =
+        new LogFollower(
+            path,
+            format,
+            FileOffset.after(0),
+            FileReaderOptions.forConnector(Disk.LOCAL, () -> 0))) {
+      FileOffset offset = FileOffset.after(0);
+      for (Frame frame = reader.read(1 << 20, Logs.NOW);
+          frame != null;
+          frame = reader.read(1 << 20, Logs.NOW)) {
+        offset = reader.offsetAfter(frame.last());
+      }
+      return offset;
+    }
   }
 
   /** The expected value was computed with zlib's CRC-32. */
