@@ -64,6 +64,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
   private LongFunction<String> copyFingerprint = last -> LogFingerprint.UNKNOWN.toString();
   private OffsetTail offsetTail;
   private OffsetChecksum storedChecksum;
+  private boolean hasCopy;
   private LongFunction<String> copyTail = last -> offsetTail.get().toString();
   private LongFunction<RunningChecksum> copyChecksum = RunningChecksum::after;
   private LinkConfig link;
@@ -138,6 +139,7 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
 
   @Override
   public void continueCopy(CopyConnector copy, Map<String, String> settings) {
+    hasCopy = true;
     copyFingerprint = last -> copy.fingerprint(settings, last);
     copyTail = last -> copy.tail(settings, last);
     copyChecksum = last -> RunningChecksum.parse(copy.checksum(settings, last));
@@ -234,12 +236,11 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
             Objects.requireNonNullElse(encoder.checksum(), storedChecksum.checksum()));
         encoder.storeOrigins(current.senderOrigins());
       }
-      boolean storesTail = isLogFile && isInWorker(); // picsou run reads it from the copy itself.
-      if (storesTail) {
+      if (isLogFile && isInWorker()) { // picsou run reads the tail from the copy itself.
         offsetTail.begin(frame);
       }
       batch.addAll(
-          encoder.encode(frame, delivered, (last, size) -> registerInFlight(last, storesTail)));
+          encoder.encode(frame, delivered, (last, size) -> registerInFlight(last, isLogFile)));
       delivered = frame.last();
       bytes += frame.sizeBytes();
       if (bytes >= maxBytes || batch.size() >= maxRecords) {
@@ -250,9 +251,17 @@ public final class PicsouSourceTask extends ReplicaSourceTask implements LinkTas
   }
 
   /** Registers a record that is handed to the worker, and returns its source offset. */
-  private Map<String, ?> registerInFlight(long last, boolean storesTail) {
+  private Map<String, ?> registerInFlight(long last, boolean isLogFile) {
     durable.expect(last);
-    return storesTail ? offsetTail.offsetAfter(last) : OffsetFormat.offset(last);
+    if (!isLogFile && hasCopy) {
+      // Without this empty checksum, every start would read the whole copy to compute one.
+      return Map.of(
+          OffsetFormat.SEQUENCE,
+          last,
+          OffsetChecksum.FIELD,
+          RunningChecksum.after(last).toString());
+    }
+    return isLogFile && isInWorker() ? offsetTail.offsetAfter(last) : OffsetFormat.offset(last);
   }
 
   /**

@@ -3,6 +3,7 @@ package io.picsou.connect.source;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.picsou.common.connect.CopyConnector;
 import io.picsou.common.connect.TaskHost;
 import io.picsou.connect.source.records.OffsetFormat;
 import io.picsou.core.entry.Entry;
@@ -11,6 +12,7 @@ import io.picsou.core.entry.Frame;
 import io.picsou.core.entry.Header;
 import io.picsou.core.vouch.LogFingerprint;
 import io.picsou.core.vouch.LogTail;
+import io.picsou.core.vouch.RunningChecksum;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -131,6 +133,41 @@ class PicsouSourceTaskTest {
       started(new StoredOffsets().with("a", later), Map.of()).poll();
       assertThat(openedWith).isEqualTo(LogTail.NONE.append(run(1, OffsetFormat.sequence(later))));
     }
+  }
+
+  @Test
+  void theCopyOfALogWithoutAFingerprintIsReadOnlyOnce() throws Exception {
+    List<Long> readUpTo = new ArrayList<>();
+    CopyConnector copy =
+        new CopyConnector() {
+          @Override
+          public String fingerprint(Map<String, String> settings, long last) {
+            return LogFingerprint.UNKNOWN.toString();
+          }
+
+          @Override
+          public String tail(Map<String, String> settings, long last) {
+            return LogTail.NONE.toString();
+          }
+
+          @Override
+          public String checksum(Map<String, String> settings, long last) {
+            readUpTo.add(last);
+            return RunningChecksum.after(last).toString();
+          }
+        };
+    Map<String, Object> offset = Map.of("seq", 41);
+
+    for (long next = 42; next <= 44; next++) {
+      PicsouSourceTask task =
+          new PicsouSourceTask((link, after, log, tail) -> receiver, now::get, 100);
+      task.continueCopy(copy, Map.of());
+      start(task, new StoredOffsets().with("a", offset), Map.of());
+      receiver.arriving.add(run(next, next));
+      offset = Map.copyOf(task.poll().get(0).sourceOffset());
+    }
+
+    assertThat(readUpTo).containsExactly(41L);
   }
 
   @Test
