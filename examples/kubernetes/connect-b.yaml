@@ -11,7 +11,7 @@ metadata:
   name: worker-b
 spec:
   replicas: 3
-  image: picsou-connect:1.9.0
+  image: picsou-connect:2.0.0
   bootstrapServers: kafka-b-kafka-bootstrap:9092
   groupId: worker-b
   configStorageTopic: worker-b-config

@@ -47,7 +47,7 @@ spec:
           type: RuntimeDefault
       containers:
         - name: mirror
-          image: picsou:1.9.0
+          image: picsou:2.0.0
           args: [mirror, --config, /etc/picsou/mirror.properties, --listen, "0.0.0.0:7180"]
           # The mirror saves keys here before it overwrites them.
           workingDir: /var/lib/picsou

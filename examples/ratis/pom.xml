@@ -10,7 +10,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <ratis.version>3.1.3</ratis.version>
-    <picsou.version>1.9.0</picsou.version>
+    <picsou.version>2.0.0</picsou.version>
     <!-- Maven resolves a relative file URL against the working directory. -->
     <picsou.repository>file:../../build/dist/maven-repository</picsou.repository>
   </properties>

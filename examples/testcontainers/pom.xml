@@ -8,7 +8,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <picsou.version>1.9.0</picsou.version>
+    <picsou.version>2.0.0</picsou.version>
     <!-- Maven resolves a relative file URL against the working directory. -->
     <picsou.repository>file:../../build/dist/maven-repository</picsou.repository>
   </properties>

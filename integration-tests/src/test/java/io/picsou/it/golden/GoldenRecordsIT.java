@@ -19,10 +19,12 @@ import io.picsou.standby.failover.RepairStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import org.apache.kafka.connect.source.SourceTask;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +56,24 @@ class GoldenRecordsIT {
     recorded.forEach(each -> each.headers().putIfAbsent("picsou.fingerprint", Samples.FINGERPRINT));
 
     assertResumes(new FileSourceTask(), settings, recorded);
+  }
+
+  static List<Path> checksums() throws IOException {
+    return Golden.filesNamed("checksums.jsonl");
+  }
+
+  @ParameterizedTest
+  @MethodSource("checksums")
+  void runningChecksumsAreComputedAndContinuedAlike(Path file) throws Exception {
+    List<StoredRecord> recorded = StoredRecord.read(file);
+    Path log = file.resolveSibling("version-1.log");
+
+    assertThat(recorded).allMatch(each -> each.offset().containsKey("sum"));
+    assertThat(Tasks.readWithChecksums(log, null, 4)).isEqualTo(recorded);
+    assertThat(Tasks.readWithChecksums(log, recorded.get(0).offset(), 3))
+        .isEqualTo(recorded.subList(1, 4));
+    assertThat(Samples.receiverOffset())
+        .isEqualTo(Files.readAllLines(file.resolveSibling("receiver.txt")));
   }
 
   @ParameterizedTest
@@ -158,11 +178,14 @@ class GoldenRecordsIT {
     Golden.copy(recorded, directory);
     assertThat(directory.resolve("picsou.offsets"))
         .content()
-        .contains("previous_inode", "fingerprint");
-    // The files got new inodes when they were copied, which an upgrade in place does not cause.
+        .containsAnyOf("previous_inode", "listing")
+        .contains("fingerprint");
+    // The files got new inodes and birth times when they were copied, which an upgrade in place
+    // does not cause.
     replaceInode("\"first\":1,\"inode\":", "source.txt.1");
     replaceInode("\"previous_inode\":", "source.txt.1");
     replaceInode("\"first\":4,\"inode\":", "source.txt");
+    replaceBirthTimes("source.txt");
     Files.delete(directory.resolve("source.txt.1"));
     Files.writeString(directory.resolve("source.txt"), "fourth\nfifth\n");
 
@@ -175,6 +198,15 @@ class GoldenRecordsIT {
       }
     }
     assertThat(copy).hasToString(Samples.TEXT + "fourth\nfifth\n");
+  }
+
+  private void replaceBirthTimes(String file) throws IOException {
+    Path offsets = directory.resolve("picsou.offsets");
+    FileTime created = (FileTime) Files.getAttribute(directory.resolve(file), "creationTime");
+    Files.writeString(
+        offsets,
+        Files.readString(offsets)
+            .replaceAll("(?<=\"created\":)\\d+", Long.toString(created.to(TimeUnit.MICROSECONDS))));
   }
 
   /** Keeps values of 16 digits. Since 1.8.0, those are a checksum and a time. */

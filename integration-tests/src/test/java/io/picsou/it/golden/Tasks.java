@@ -6,6 +6,7 @@ import static org.awaitility.Awaitility.await;
 import io.picsou.cli.Picsou;
 import io.picsou.common.connect.TaskHost;
 import io.picsou.connect.sink.EtcdSinkTask;
+import io.picsou.connect.source.FileSourceTask;
 import io.picsou.etcd.client.EtcdClient;
 import io.picsou.etcd.replication.records.SinkKeys;
 import io.picsou.it.fixtures.TaskContexts;
@@ -75,6 +76,17 @@ final class Tasks {
     @Override
     public void close() {
       task.stop();
+    }
+  }
+
+  /** Reads a log file as {@code picsou run} does, which makes the task compute its checksum. */
+  static List<StoredRecord> readWithChecksums(Path log, Map<String, Object> offset, int count)
+      throws InterruptedException {
+    FileSourceTask task = new FileSourceTask();
+    try (Source source =
+        new Source(task, Map.of("file.path", log.toString(), "rsm.id", "a"), offset)) {
+      task.fingerprint();
+      return source.first(count);
     }
   }
 
