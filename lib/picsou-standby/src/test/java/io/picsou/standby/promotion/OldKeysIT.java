@@ -89,7 +89,11 @@ class OldKeysIT {
 
       Map<String, String> expected = pair.source.content("app/");
       List<ByteString> leased = keys(pair.source, key -> key.getLease() != 0);
-      pair.failOver();
+      if (isEarly) {
+        pair.failOver(Skip.REWRITE); // The remaining old keys do not fit into the quota.
+      } else {
+        pair.failOver();
+      }
       assertThat(pair.target.content("app/")).isEqualTo(expected);
       assertThat(keys(pair.target, key -> key.getLease() != 0)).isEqualTo(leased);
       assertThat(Etcdctl.isFull(pair.to)).isFalse();

@@ -186,11 +186,11 @@ final class Pair implements AutoCloseable {
   }
 
   /** A promotion after the source has died. */
-  boolean failOver() throws Exception {
+  boolean failOver(Skip... skipped) throws Exception {
     sync();
     from.kill(0);
     stop();
-    return prepareClients(standby(0), output::add);
+    return prepareClients(standby(0), output::add, skipped);
   }
 
   @Override
