@@ -68,7 +68,7 @@ final class ChecksumReader {
       return;
     }
     if (differs) {
-      throw FollowedFile.anotherLog(log, "has other entries before its offset", stored.last());
+      throw FollowedFile.anotherLog(log, "now has different entries", stored.last());
     }
   }
 

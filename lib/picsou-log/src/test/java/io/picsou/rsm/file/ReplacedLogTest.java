@@ -150,7 +150,7 @@ class ReplacedLogTest {
 
     assertThat(next(restored, format, offset).sequence()).isGreaterThan(offset.sequence());
     assertThatThrownBy(() -> ChecksumReader.verify(restored, format, offset, stored))
-        .hasMessageContaining("has other entries before its offset");
+        .hasMessageContaining("now has different entries");
     ChecksumReader.verify(grown, format, offset, stored);
   }
 
@@ -163,7 +163,7 @@ class ReplacedLogTest {
     Files.writeString(log, Files.readString(log).replace("old\n", "old "));
 
     assertThatThrownBy(() -> ChecksumReader.verify(log, format, offset, stored))
-        .hasMessageContaining("has other entries before its offset");
+        .hasMessageContaining("now has different entries");
   }
 
   @ParameterizedTest
