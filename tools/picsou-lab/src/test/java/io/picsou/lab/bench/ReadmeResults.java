@@ -9,8 +9,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.DoubleSummaryStatistics;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /** Writes the README's table of results and its caption from the published results. */
 final class ReadmeResults {
@@ -20,7 +21,7 @@ final class ReadmeResults {
   private static final double TIE = 1.15;
 
   private final Path results;
-  private final Set<String> releases = new TreeSet<>();
+  private final Map<String, String> releases = new TreeMap<>();
   private final StringBuilder rows =
       new StringBuilder("| Measurement | Picsou | Compared with |\n| --- | ---: | --- |\n");
 
@@ -37,8 +38,14 @@ final class ReadmeResults {
     table.mirrorMaker();
     table.fileLink();
     table.recovery();
-    return "The table has medians of three rounds of release %s, and a clearly better result is in bold. In each row, all servers share one machine with two CPUs. The linked page names that machine and the release.\n\n%s"
-        .formatted(String.join(" or ", table.releases), table.rows);
+    return "The table has medians of three rounds of release %s or a later build, and a clearly better result is in bold. In each row, all servers share one machine with two CPUs, which the linked page names.\n\n%s"
+        .formatted(commonValue(table.releases), table.rows);
+  }
+
+  private static String commonValue(Map<String, String> valuesByResult) {
+    Set<String> values = Set.copyOf(valuesByResult.values());
+    assertThat(values).as("the distinct values of %s", valuesByResult).hasSize(1);
+    return values.iterator().next();
   }
 
   private void limitedNics() throws IOException {
@@ -136,7 +143,7 @@ final class ReadmeResults {
 
   private RawResult read(String name) throws IOException {
     RawResult result = RawResult.read(results, name);
-    releases.add(result.release());
+    releases.put(name, result.release());
     assertThat(result.cpuModel()).as("the CPU model of %s", name).isPresent();
     return result;
   }
