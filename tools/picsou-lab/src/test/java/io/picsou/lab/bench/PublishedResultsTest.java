@@ -10,7 +10,6 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
@@ -33,31 +32,45 @@ class PublishedResultsTest {
       Pattern.compile("(?m)(?<=^## Results\n\n).*\n\n(\\|.*\n)+");
 
   @Test
-  void eachTableHasTheResultsOfOneRelease() throws IOException {
-    String page = Files.readString(DOCS.resolve("benchmarks.md"));
+  void allResultsAreFromTheStatedReleaseAndCpuModel() throws IOException {
+    assertOneReleaseAndCpuModel(Files.readString(DOCS.resolve("benchmarks.md")), RESULTS);
+  }
+
+  @Test
+  void eachTableLinksItsRawResults() throws IOException {
+    String whole = Files.readString(DOCS.resolve("benchmarks.md"));
     // The table before this heading has only definitions.
-    assertOneReleasePerTable(page.substring(page.indexOf("## The paper's claims")), RESULTS);
+    String page = whole.substring(whole.indexOf("## The paper's claims"));
+
+    assertThat(TABLE.matcher(page).results())
+        .isNotEmpty()
+        .allSatisfy(table -> {
+          int caption = page.substring(0, table.start()).stripTrailing().lastIndexOf("\n\n");
+          assertThat(page.substring(caption, table.end())).containsPattern(RAW_RESULT);
+        });
   }
 
   @ParameterizedTest
   @CsvSource({
-    "release 2.0.0, [a](results/old.txt) [b](results/new.txt), the release of old",
-    "release 1.0.0, [b](results/new.txt), the release of new",
-    "release 2.0.0, [b](results/new.txt) release 1.0.0, the stated releases",
-    "some build, [b](results/new.txt), the stated releases",
-    "release 2.0.0 on CPU B, [d](results/model.txt), the CPU model of model",
-    "release 2.0.0, 42, the links to raw results",
-    "release 2.0.0, [c](results/dirty.txt), the committed build of dirty"
+    "release 2.0.0 on CPU A, [a](results/old.txt) [b](results/new.txt), the release of old",
+    "release 1.0.0 on CPU A, [b](results/new.txt), the release of new",
+    "release 2.0.0 on CPU A, [b](results/new.txt) release 1.0.0, the stated releases",
+    "some build on CPU A, [b](results/new.txt), the stated releases",
+    "release 2.0.0 on CPU B, [b](results/new.txt), the CPU model of new",
+    "release 2.0.0 on CPU A, [d](results/unnamed.txt), the CPU model of unnamed",
+    "release 2.0.0 on CPU A, 42, the links to raw results",
+    "release 2.0.0 on CPU A, [c](results/dirty.txt), the committed build of dirty"
   })
-  void aTableWithAWrongCaptionIsRefused(
-      String caption, String cell, String error, @TempDir Path results) throws IOException {
-    Files.writeString(results.resolve("old.txt"), "picsou 1.0.0+0a; 2 CPUs");
-    Files.writeString(results.resolve("new.txt"), "picsou 2.0.0+0b; 2 CPUs");
-    Files.writeString(results.resolve("dirty.txt"), "picsou 2.0.0+0b.dirty; 2 CPUs");
-    Files.writeString(results.resolve("model.txt"), "picsou 2.0.0+0b; 2 CPUs (CPU A); today");
-    String page = "## Rates\n\n" + caption + "\n\n| " + cell + " |\n";
+  void aPageWithAWrongIntroductionIsRefused(
+      String introduction, String cell, String error, @TempDir Path results) throws IOException {
+    Files.writeString(results.resolve("old.txt"), "picsou 1.0.0+0a; 2 CPUs (CPU A); today");
+    Files.writeString(results.resolve("new.txt"), "picsou 2.0.0+0b; 2 CPUs (CPU A); today");
+    Files.writeString(results.resolve("dirty.txt"), "picsou 2.0.0+0b.dirty; 2 CPUs (CPU A); today");
+    Files.writeString(results.resolve("unnamed.txt"), "picsou 2.0.0+0b; 2 CPUs; today");
+    String page = introduction + ", with Java\n\n| " + cell + " |\n";
 
-    assertThatThrownBy(() -> assertOneReleasePerTable(page, results)).hasMessageContaining(error);
+    assertThatThrownBy(() -> assertOneReleaseAndCpuModel(page, results))
+        .hasMessageContaining(error);
   }
 
   @Test
@@ -94,26 +107,17 @@ class PublishedResultsTest {
         "%s of %s checks hold".formatted(holding, rows.size()));
   }
 
-  /**
-   * A table, or the paragraph before it, must state one release, link its raw results, and name
-   * their CPUs.
-   */
-  private static void assertOneReleasePerTable(String page, Path results) throws IOException {
-    assertThat(page).containsPattern(TABLE);
-    for (MatchResult table : TABLE.matcher(page).results().toList()) {
-      int caption = page.substring(0, table.start()).stripTrailing().lastIndexOf("\n\n");
-      String text = page.substring(caption, table.end());
-      List<String> stated = find(STATED_RELEASE, text);
-      assertThat(stated).as("the stated releases in %s", text).hasSize(1);
-      List<String> names = find(RAW_RESULT, text);
-      assertThat(names).as("the links to raw results in %s", text).isNotEmpty();
-      for (String name : names) {
-        RawResult result = RawResult.read(results, name);
-        assertThat(result.release()).as("the release of %s", name).isEqualTo(stated.get(0));
-        result
-            .cpuModel()
-            .ifPresent(model -> assertThat(text).as("the CPU model of %s", name).contains(model));
-      }
+  private static void assertOneReleaseAndCpuModel(String page, Path results) throws IOException {
+    List<String> stated = find(STATED_RELEASE, page);
+    assertThat(stated).as("the stated releases").hasSize(1);
+    List<String> names = find(RAW_RESULT, page);
+    assertThat(names).as("the links to raw results").isNotEmpty();
+    for (String name : names) {
+      RawResult result = RawResult.read(results, name);
+      assertThat(result.release()).as("the release of %s", name).isEqualTo(stated.get(0));
+      assertThat(page)
+          .as("the CPU model of %s", name)
+          .contains("release %s on %s,".formatted(result.release(), result.cpuModel()));
     }
   }
 

@@ -7,7 +7,6 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -33,9 +32,10 @@ record RawResult(String name, String text) {
     return build().group(2);
   }
 
-  /** Results from before release 1.9.0 do not name the model. */
-  Optional<String> cpuModel() {
-    return CPU_MODEL.matcher(text).results().map(match -> match.group(1)).findFirst();
+  String cpuModel() {
+    Matcher model = CPU_MODEL.matcher(text);
+    assertThat(model.find()).as("the CPU model of %s is known", name).isTrue();
+    return model.group(1);
   }
 
   /** Returns the number after the first match of a regular expression at the start of a line. */

@@ -38,7 +38,7 @@ final class ReadmeResults {
     table.mirrorMaker();
     table.fileLink();
     table.recovery();
-    return "The table has medians of three rounds of release %s or a later build, and a clearly better result is in bold. In each row, all servers share one machine with two CPUs, which the linked page names.\n\n%s"
+    return "The table has medians of three rounds of release %s, and a clearly better result is in bold. In each row, all servers share one machine with two CPUs.\n\n%s"
         .formatted(commonValue(table.releases), table.rows);
   }
 
@@ -144,7 +144,6 @@ final class ReadmeResults {
   private RawResult read(String name) throws IOException {
     RawResult result = RawResult.read(results, name);
     releases.put(name, result.release());
-    assertThat(result.cpuModel()).as("the CPU model of %s", name).isPresent();
     return result;
   }
 
